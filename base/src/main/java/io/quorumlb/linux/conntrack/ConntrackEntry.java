@@ -27,7 +27,13 @@ public record ConntrackEntry(
         /** Only the other end has sent a FIN. */
         REPLY_CLOSED,
         /** Both ends have sent a FIN, or one a reset. */
-        CLOSED
+        CLOSED,
+        /** The same, if the first FIN was that of the other end. Linux takes its repetition for the second one. */
+        CLOSED_AFTER_REPLY;
+
+        public boolean isClosed() {
+            return this == CLOSED || this == CLOSED_AFTER_REPLY;
+        }
     }
 
     /** Returns true if the entry changes an address or a port. */

@@ -9,6 +9,7 @@ import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_MARK;
 import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_PROTOINFO;
 import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_PROTOINFO_TCP;
 import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_PROTOINFO_TCP_FLAGS_ORIGINAL;
+import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_PROTOINFO_TCP_FLAGS_REPLY;
 import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_PROTOINFO_TCP_STATE;
 import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_PROTO_DST_PORT;
 import static io.quorumlb.linux.conntrack.Ctnetlink.CTA_PROTO_NUM;
@@ -149,12 +150,21 @@ final class EntryParser {
             case 0 -> TcpState.UNKNOWN;
             case Ctnetlink.TCP_ESTABLISHED -> TcpState.ESTABLISHED;
             case Ctnetlink.TCP_FIN_WAIT, Ctnetlink.TCP_CLOSE_WAIT ->
-                (number(child(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL), Byte.BYTES) & Ctnetlink.TCP_FLAG_CLOSE_INIT) != 0
+                hasClosedFirst(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL)
                         ? TcpState.ORIGINAL_CLOSED
                         : TcpState.REPLY_CLOSED;
-            case Ctnetlink.TCP_LAST_ACK, Ctnetlink.TCP_TIME_WAIT, Ctnetlink.TCP_CLOSE -> TcpState.CLOSED;
+            case Ctnetlink.TCP_LAST_ACK, Ctnetlink.TCP_TIME_WAIT ->
+                hasClosedFirst(tcp, CTA_PROTOINFO_TCP_FLAGS_REPLY)
+                                && !hasClosedFirst(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL)
+                        ? TcpState.CLOSED_AFTER_REPLY
+                        : TcpState.CLOSED;
+            case Ctnetlink.TCP_CLOSE -> TcpState.CLOSED;
             default -> TcpState.HANDSHAKE;
         };
+    }
+
+    private boolean hasClosedFirst(int tcp, int flags) {
+        return (number(child(tcp, flags), Byte.BYTES) & Ctnetlink.TCP_FLAG_CLOSE_INIT) != 0;
     }
 
     /** Returns the first attribute of a type within another one. A malformed attribute ends the search. */

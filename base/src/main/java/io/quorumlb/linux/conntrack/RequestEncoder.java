@@ -2,7 +2,6 @@ package io.quorumlb.linux.conntrack;
 
 import static io.quorumlb.linux.netlink.WordOrder.HOST;
 
-import io.quorumlb.linux.conntrack.ConntrackEntry.TcpState;
 import io.quorumlb.linux.conntrack.ConntrackRequest.Bits;
 import io.quorumlb.linux.netlink.Netlink;
 import io.quorumlb.linux.netlink.NetlinkBatch;
@@ -79,7 +78,7 @@ final class RequestEncoder {
             label(Ctnetlink.CTA_LABELS, entry.labelHigh(), entry.labelLow());
         }
         if (tcp) {
-            tcpState(entry.tcp() == TcpState.CLOSED);
+            tcpState(entry.tcp().isClosed());
         }
     }
 
@@ -100,7 +99,7 @@ final class RequestEncoder {
                     update.labelLow().mask());
         }
         if (update.tcp().isPresent()) {
-            tcpState(update.tcp().get() == TcpState.CLOSED);
+            tcpState(update.tcp().get().isClosed());
         }
     }
 

@@ -16,6 +16,8 @@ public record TcpHeader(int sequence, int acknowledgement, int flags) {
 
     private static final int TCP = 6;
     private static final int BYTES = 20;
+    private static final int DATA_OFFSET_AT = 12;
+    private static final int DATA_OFFSET_SHIFT = 12;
 
     /** Returns the header of a received TCP packet; empty for any other frame. */
     public static Optional<TcpHeader> parse(byte[] frame) {
@@ -26,6 +28,16 @@ public record TcpHeader(int sequence, int acknowledgement, int flags) {
                     var _ = header.uint32();
                     return new TcpHeader(header.uint32(), header.uint32(), header.uint16() & 0xff);
                 });
+    }
+
+    /** Returns the number of data bytes in a received TCP packet, even if the frame is truncated; 0 for any other frame. */
+    public static int payloadLength(byte[] frame) {
+        return ReceivedPacket.parseTranslated(frame)
+                .filter(packet -> packet.protocol() == TCP && packet.transportAt() + BYTES <= frame.length)
+                .map(packet -> packet.transportLength()
+                        - (packet.uint16(packet.transportAt() + DATA_OFFSET_AT) >> DATA_OFFSET_SHIFT) * Integer.BYTES)
+                .filter(length -> length > 0)
+                .orElse(0);
     }
 
     /** Returns true if one of the flags is set. */

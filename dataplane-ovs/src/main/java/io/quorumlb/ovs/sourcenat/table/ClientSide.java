@@ -51,11 +51,14 @@ public record ClientSide(
         // reset that responds to a probe.
         boolean copied = (entry.mark() & COPIED) != 0;
         boolean marksFins = (entry.mark() & REPORTING) != 0;
+        int closed = ((entry.mark() & CLOSED) != 0 ? marksFins || copied : marksFins && copied) ? 0 : CLOSED;
         int fins = switch (entry.tcp()) {
             case UNKNOWN, HANDSHAKE, ESTABLISHED -> 0;
             case ORIGINAL_CLOSED -> marksFins ? 0 : CLIENT_FIN;
             case REPLY_CLOSED -> marksFins ? 0 : MEMBER_FIN;
-            case CLOSED -> ((entry.mark() & CLOSED) != 0 ? marksFins || copied : marksFins && copied) ? 0 : CLOSED;
+            // A duplicate SYN between the two FINs has cleared the mark of the first.
+            case CLOSED_AFTER_REPLY -> (entry.mark() & CLIENT_FIN) != 0 ? CLOSED : closed;
+            case CLOSED -> closed;
         };
         return Optional.of(of(
                 Tuples.of(entry.original()),

@@ -340,9 +340,7 @@ public final class KernelNatTable implements NatTable {
         for (ConntrackEntry entry : entries) {
             Optional<ClientSide> client = ClientSide.of(entry);
             clients.add(client);
-            if (entry.tcp() == TcpState.CLOSED
-                    && client.isPresent()
-                    && !client.get().is(CLOSED)) {
+            if (entry.tcp().isClosed() && client.isPresent() && !client.get().is(CLOSED)) {
                 reopened.add(new Change(client.get(), client.get().expiringIn((int)
                         halfClosedTimeout.get().toSeconds())));
             }

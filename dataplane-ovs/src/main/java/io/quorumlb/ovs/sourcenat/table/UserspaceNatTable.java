@@ -84,6 +84,7 @@ public final class UserspaceNatTable implements NatTable {
     private final EntryPackets packets;
     private final ConnectionIndex index;
     private final ZoneRoom room;
+    private final RecentFins fins = new RecentFins();
     private final List<PacketInResponse> repairs = new ArrayList<>();
     private List<NatConnection> changed = new ArrayList<>();
 
@@ -232,6 +233,7 @@ public final class UserspaceNatTable implements NatTable {
                 known.ifPresent(Known::reopen);
                 return;
             }
+            fins.onReport(packet);
             known.ifPresent(found -> onPacket(found, packet));
             if (!packet.isReply()
                     && (known.isEmpty() || !index.byTranslated(packet.tuple()).equals(known) || opens(packet))) {
@@ -319,21 +321,47 @@ public final class UserspaceNatTable implements NatTable {
             }
             return;
         }
-        ClientSide seen = (memberSide ? other : packet).clientSide(translated, 0);
+        ReportedPacket request = memberSide ? other : packet;
+        ClientSide seen = request.clientSide(translated, 0);
         ClientSide client = seen.marked(REPORTING, 0).expiringIn(lifetime(seen));
-        if (!client.state().isClosed()) {
+        if (!client.state().isClosed() && !continuesAfterSyn(request, client)) {
             current(client.request())
                     .map(index::read)
                     .ifPresent(earlier -> deleteOrphan(earlier, client, (memberSide ? packet : other).tuple()));
-            boolean reused = current(client.request())
-                    .filter(known -> known.entries() == Entries.INHERITED
-                            || index.read(known).client().fins() != Fins.NONE)
-                    .isPresent();
+            boolean reused = fins.wasClosedAgain(client.request())
+                    || current(client.request())
+                            .filter(known -> known.entries() == Entries.INHERITED
+                                    || index.read(known).client().fins() != Fins.NONE)
+                            .isPresent();
             var connection = new NatConnection(
                     client, (memberSide ? packet : other).tuple().reversed());
             index.put(connection, reused ? Entries.INHERITED : Entries.OWN, client.fins());
             changed.add(connection);
         }
+    }
+
+    /**
+     * Returns true if a first report belongs to a connection that has had a FIN, and whose marks a duplicate SYN has cleared.
+     * The index then keeps what it knows.
+     */
+    private boolean continuesAfterSyn(ReportedPacket packet, ClientSide client) {
+        Fins earlier = fins.of(packet);
+        if (earlier == Fins.BOTH && !client.state().isCopied()) {
+            // The SYN may have created new entries, which would stay for the idle timeout.
+            repairs.add(packets.close(client));
+            fins.onClosedAgain(client.request());
+            return true;
+        }
+        Optional<NatConnection> known = current(client.request())
+                .map(index::read)
+                .filter(found -> earlier != Fins.NONE
+                        && !client.fins().contains(earlier)
+                        && found.client().fins().contains(earlier)
+                        && found.client().translated().equals(client.translated()));
+        known.filter(found -> found.client().state().isCopied())
+                .ifPresent(found ->
+                        repairs.add(packets.write(found, found.client().mark(), COPIED | OPENED_HERE | KNOWN)));
+        return known.isPresent();
     }
 
     private boolean isKnownFlow(Tuple translated, ReportedPacket sent) {

@@ -267,6 +267,25 @@ public class SourceNatSocketsPacketsTest extends SocketsFixture {
         awaitCounted(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"IPV4, MEMBER", "IPV6, CLIENT"})
+    void duplicateSynBetweenTheFinsLeavesNoCount(IpFamily tested, End first) throws DatapathException {
+        family = tested;
+        serveFrom(net.member(1));
+        Pair pair = openCopied(net.client());
+        pair.assertWorks(100);
+        pair.socket(first).shutDown();
+        assertEquals("EOFError", pair.socket(first.other()).read(1));
+        pair.socket(first).awaitAcknowledged();
+
+        passStray(pair, pair.client(), TcpHeader.SYN, STRAY_SEQUENCE);
+        pair.socket(first.other()).close();
+
+        assertEquals("EOFError", pair.socket(first).read(1));
+        var _ = openCopied(net.client());
+        awaitCounted(1);
+    }
+
     @Test
     void duplicateSynLeavesTheStampSoThatThePeersLearnTheEnd() throws DatapathException {
         serveFrom(net.member(1));
