@@ -39,8 +39,8 @@ public final class Announcer {
 
     private static final int CHECKS_PER_STEP = 1024;
 
-    /** The entries must outlast the probes that tell a stray reset from a real one. */
-    private static final int RESET_CHECK_SECONDS = 4;
+    /** The entries must outlast the probes that tell a stray reset from a real one: two round trips of a distant member. */
+    private static final int RESET_CHECK_SECONDS = 7;
 
     /** Receives the copies for all peers. */
     @FunctionalInterface

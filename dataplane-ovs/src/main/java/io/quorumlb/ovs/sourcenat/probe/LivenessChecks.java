@@ -122,7 +122,7 @@ final class LivenessChecks {
         }
         Check running = checks.get(request);
         if (running != null) {
-            running.socket.onResponse(tcp);
+            running.socket.onResponse(tcp, context.now());
             if (running.socket.hasStartedHandshake()) {
                 rounds.cancel(request);
                 decided.add(request);
@@ -161,7 +161,9 @@ final class LivenessChecks {
                 Check check = Objects.requireNonNull(checks.get(request));
                 Optional<NatConnection> connection =
                         found.next().filter(check::concerns).filter(LivenessChecks.this::isKept);
-                if (connection.isPresent()
+                if (connection.isPresent() && check.socket.awaitsResponse(context.now())) {
+                    rounds.start(request, context.now());
+                } else if (connection.isPresent()
                         && check.socket.verdict() == Verdict.PENDING
                         && getsResponses(connection.get())) {
                     probe(check, connection.get());
@@ -186,7 +188,7 @@ final class LivenessChecks {
 
         private void probe(Check check, NatConnection connection) {
             check.probed = Objects.requireNonNullElse(check.probed, connection);
-            int flags = check.socket.nextProbe();
+            int flags = check.socket.nextProbe(context.now());
             sendToMember(connection, (hop, tuple) -> hop.probe(tuple, flags));
             pending.add(connection);
             rounds.start(connection.client().request(), context.now());

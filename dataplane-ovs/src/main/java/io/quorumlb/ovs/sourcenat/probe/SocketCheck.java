@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.sourcenat.probe;
 
+import io.quorumlb.net.RoundTrip;
 import io.quorumlb.ovs.packet.TcpHeader;
 
 /**
@@ -8,6 +9,8 @@ import io.quorumlb.ovs.packet.TcpHeader;
  * <p>The first probe is an ACK, which a firewall that has forgotten the connection picks up. A reset in response
  * proves nothing: conntrack finds the ACK invalid, so a host that forwards the port by DNAT rejects it. A SYN passes conntrack.
  * A SYN-ACK in response proves nothing either, because a SYN proxy sends one too. Only both prove that the socket is gone.
+ *
+ * <p>One probe is outstanding at a time. The flows divert one response per probe, and would pass on a second as the member's own.
  */
 final class SocketCheck {
     /** Each kind of probe gets two attempts. */
@@ -15,6 +18,8 @@ final class SocketCheck {
 
     /** For a socket that has responded. It ignores a probe that closely follows a delayed one, and any may be lost. */
     private static final int PROBES_MAX = 10;
+
+    private static final int PATIENCE_PER_ROUND_TRIP = 4;
 
     enum Verdict {
         /** Another probe is needed. */
@@ -33,6 +38,14 @@ final class SocketCheck {
     /** The probes that the socket has acknowledged. Invariant: at most {@link #probes}. */
     private int acks;
 
+    /** The latest probe has no response yet. */
+    private boolean outstanding;
+
+    private long sentAt;
+
+    /** The nanoseconds for which a probe may be outstanding. The first response shows the member's distance. */
+    private long patience = RoundTrip.MAX.toNanos();
+
     private int lastAcknowledged;
     private boolean ackRejected;
     private boolean synAccepted;
@@ -45,18 +58,29 @@ final class SocketCheck {
         this.acksNeeded = acksNeeded;
     }
 
+    /** Returns true if the response to the latest probe may still come. */
+    boolean awaitsResponse(long now) {
+        return outstanding && now - sentAt < patience;
+    }
+
     /** Returns the flags of the next probe. The two kinds alternate until the socket acknowledges one. */
-    int nextProbe() {
+    int nextProbe(long now) {
         assert verdict() == Verdict.PENDING;
         if (acks == 0) {
             flags = probes % 2 == 0 ? TcpHeader.ACK : TcpHeader.SYN;
         }
         probes++;
+        outstanding = true;
+        sentAt = now;
         return flags;
     }
 
     /** Notes a packet of the connection. A probe has the sequence number 0, which a SYN-ACK must acknowledge. */
-    void onResponse(TcpHeader response) {
+    void onResponse(TcpHeader response, long now) {
+        if (outstanding) {
+            outstanding = false;
+            patience = Math.min(RoundTrip.MAX.toNanos(), (now - sentAt) * PATIENCE_PER_ROUND_TRIP);
+        }
         if (response.has(TcpHeader.RST)) {
             ackRejected |= flags == TcpHeader.ACK;
         } else if (response.has(TcpHeader.SYN)) {

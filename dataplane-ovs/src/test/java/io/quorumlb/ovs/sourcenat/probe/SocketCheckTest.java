@@ -2,6 +2,7 @@ package io.quorumlb.ovs.sourcenat.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.sourcenat.probe.SocketCheck.Verdict;
@@ -33,13 +34,13 @@ class SocketCheckTest {
         int syns = 0;
 
         while (check.verdict() == Verdict.PENDING) {
-            boolean syn = check.nextProbe() == TcpHeader.SYN;
+            boolean syn = check.nextProbe(0) == TcpHeader.SYN;
             syns += syn ? 1 : 0;
             switch (syn ? toSyn : toAck) {
                 case NONE -> {}
-                case ACK -> check.onResponse(new TcpHeader(500, 700, TcpHeader.ACK));
-                case RESET -> check.onResponse(new TcpHeader(0, 0, TcpHeader.RST));
-                case SYN_ACK -> check.onResponse(new TcpHeader(900, 1, TcpHeader.SYN | TcpHeader.ACK));
+                case ACK -> check.onResponse(new TcpHeader(500, 700, TcpHeader.ACK), 0);
+                case RESET -> check.onResponse(new TcpHeader(0, 0, TcpHeader.RST), 0);
+                case SYN_ACK -> check.onResponse(new TcpHeader(900, 1, TcpHeader.SYN | TcpHeader.ACK), 0);
             }
         }
 
@@ -48,11 +49,25 @@ class SocketCheckTest {
     }
 
     @Test
+    void onlyAMemberThatMayBeDistantDelaysTheNextProbe() {
+        long millisecond = 1_000_000;
+        var check = new SocketCheck(2);
+        var _ = check.nextProbe(0);
+        assertTrue(check.awaitsResponse(2_000 * millisecond));
+        assertFalse(check.awaitsResponse(3_000 * millisecond));
+
+        check.onResponse(new TcpHeader(500, 700, TcpHeader.ACK), millisecond);
+        var _ = check.nextProbe(700 * millisecond);
+
+        assertFalse(check.awaitsResponse(1_400 * millisecond));
+    }
+
+    @Test
     void handshakeOfAClientEndsTheCheckWithoutAReset() {
         var check = new SocketCheck(2);
-        assertEquals(TcpHeader.ACK, check.nextProbe());
+        assertEquals(TcpHeader.ACK, check.nextProbe(0));
 
-        check.onResponse(new TcpHeader(900, 4711, TcpHeader.SYN | TcpHeader.ACK));
+        check.onResponse(new TcpHeader(900, 4711, TcpHeader.SYN | TcpHeader.ACK), 0);
 
         assertEquals(Verdict.UNKNOWN, check.verdict());
         assertFalse(check.hasStartedHandshake());
