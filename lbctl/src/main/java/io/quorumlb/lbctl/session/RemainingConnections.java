@@ -34,8 +34,11 @@ public final class RemainingConnections {
     /** Multiplies that time while a connection is known to be open. The count includes clients that have vanished. */
     private static final int OPEN_QUIET_FACTOR = 4;
 
-    /** A count can be this old, so an earlier one may lack connections that began just before the drain. */
-    private static final Duration COUNT_AGE_MAX = Duration.ofMillis(2500);
+    /**
+     * An earlier count may lack connections that began just before the drain. A distant client's handshake takes 2 s, and a
+     * count can be 2.5 s old.
+     */
+    private static final Duration COUNT_AGE_MAX = Duration.ofMillis(4500);
 
     /** The longest interval between two reads of a switch's counters. */
     private static final Duration COUNTER_AGE_MAX = Duration.ofSeconds(30);

@@ -2,11 +2,13 @@ package io.quorumlb.node.core.departure;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.net.RoundTrip;
 import io.quorumlb.node.core.departure.state.DrainState;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.sourcenat.SourceNatProtection;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,6 +17,9 @@ import java.util.Optional;
 public final class DrainWatch {
     /** Equal counts prove nothing over less time: the switch's counters and the status of the copies lag by 500 ms. */
     private static final Duration SAMPLE_MIN = Duration.ofSeconds(1);
+
+    /** No other switch has a source NAT handshake, whose next packet can take a round trip to arrive and be counted. */
+    private static final Duration SOURCE_NAT_SAMPLE_MIN = RoundTrip.MAX.plusMillis(500);
 
     private DrainWatch() {}
 
@@ -50,10 +55,12 @@ public final class DrainWatch {
                 .filter(last -> last.packets() == packets)
                 .map(DrainState::unchangedSince)
                 .orElse(step.now);
-        boolean copying = SourceNatProtection.status(step.state()).stream()
+        Optional<NatStatus> sourceNat = SourceNatProtection.status(step.state());
+        Duration quiet = sourceNat.isPresent() ? SOURCE_NAT_SAMPLE_MIN : SAMPLE_MIN;
+        boolean copying = sourceNat.stream()
                 .flatMap(status -> status.peers().entrySet().stream())
                 .anyMatch(peer -> peer.getValue().pending()
                         && step.log().cluster().nodes().isForwarding(new NodeId(peer.getKey())));
-        return new DrainState(packets, readAt, since, readAt.reached(since.plus(SAMPLE_MIN)) && !copying);
+        return new DrainState(packets, readAt, since, readAt.reached(since.plus(quiet)) && !copying);
     }
 }
