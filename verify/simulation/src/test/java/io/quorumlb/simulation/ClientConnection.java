@@ -104,6 +104,7 @@ final class ClientConnection {
     private int requestSize = SimPorts.SMALL;
     private int responseSize = SimPorts.SMALL;
     private boolean answered;
+    private Runnable repetition = () -> {};
 
     ClientConnection(World world, Tuple tuple) {
         this(world, tuple, world.topology.vipPort());
@@ -450,7 +451,15 @@ final class ClientConnection {
                 .isPresent();
     }
 
+    /** Returns the action that makes the latest frame arrive at its node again, without any effect on the ends. */
+    Runnable takeRepetition() {
+        Runnable latest = repetition;
+        repetition = () -> {};
+        return latest;
+    }
+
     private List<Verdict> carry(SimNode node, Packet packet) {
+        repetition = () -> world.lan.carry(node, packet, _ -> {});
         path.clear();
         List<Verdict> verdicts = world.lan.carry(node, packet, next -> {
             path.add(next);
@@ -532,6 +541,11 @@ final class ClientConnection {
 
     private static String format(Sent sent) {
         return "%s 0x%02x %s".formatted(sent.reply ? "reply" : "request", sent.flags, sent.fate);
+    }
+
+    /** Returns true if the latest packet through a node was the member's. */
+    boolean wasReply() {
+        return recent.getLast().reply;
     }
 
     /** Describes the last packets. */

@@ -35,6 +35,8 @@ final class ConnectionScript {
     /** True if each packet takes a random route, as with per-packet load balancing or frequent rehashing. */
     private final boolean wanders;
 
+    private final Distance client;
+    private final SeededRandom jitter;
     private final int flowHash;
     private final long openedAt;
     private final long endsAt;
@@ -48,6 +50,7 @@ final class ConnectionScript {
     private boolean resetByServer;
     private boolean finishing;
     private boolean over;
+    private Runnable latestFrame = () -> {};
 
     ConnectionScript(
             World world,
@@ -61,6 +64,8 @@ final class ConnectionScript {
         this.connection = new ClientConnection(world, tuple);
         this.habit = habit;
         this.dice = dice;
+        this.client = Distance.ofClient(world, dice);
+        this.jitter = dice.fork("jitter");
         this.wanders = dice.percent(40);
         this.flowHash = dice.below(Integer.MAX_VALUE);
         this.firstUseOfPort = !traffic.hasUsed(tuple);
@@ -79,12 +84,18 @@ final class ConnectionScript {
         excuses = Optional.empty();
         connection.restart();
         Fate fate = request(habit == Habit.DATAGRAMS ? ACK : SYN);
+        Runnable syn = latestFrame;
         if (!(fate instanceof Fate.Delivered)) {
             retry(attempt, fate);
             return;
         }
         Optional<Excuse> outage = new OutageExcuses(world, connection).find(fate, false);
-        after(MEMBER_DELAY, () -> {
+        Duration toMember = roundTrip(false);
+        Duration toClient = roundTrip(true);
+        if (connection.isTcp() && toMember.plus(toClient).compareTo(RETRANSMISSION) > 0) {
+            after(RETRANSMISSION, syn);
+        }
+        after(MEMBER_DELAY.plus(toMember), () -> {
             Fate response = reply(SYN | ACK);
             // The network loses some SYN-ACKs.
             if (!(response instanceof Fate.Delivered) || dice.percent(8)) {
@@ -98,9 +109,33 @@ final class ConnectionScript {
             }
             if (connection.hasSourceNat()) {
                 sourceNat = Optional.of(new SourceNatConnection(world, this, connection, isUnambiguous()));
+                if (connection.isTcp() && toClient.isPositive()) {
+                    world.coverage.count(Measure.SLOW_HANDSHAKES);
+                    world.sourceNat.onSynAck(connection, toClient);
+                }
             }
-            after(dice.millis(1, 100), this::completeHandshake);
+            after(dice.millis(1, 100).plus(toClient), this::completeHandshake);
         });
+    }
+
+    /** Returns what the distance of one end adds to its next response. */
+    private Duration roundTrip(boolean ofClient) {
+        return (ofClient ? client : Distance.ofMember(world, connection.host())).roundTrip(jitter);
+    }
+
+    /** Lets one end respond to a controller's packet. */
+    void respond(boolean asClient, Runnable response) {
+        Duration time = roundTrip(asClient);
+        if (time.isZero()) {
+            response.run();
+        } else {
+            world.scheduler.after(time, response);
+        }
+    }
+
+    private void onSent() {
+        latestFrame = connection.takeRepetition();
+        client.repetition().ifPresent(delay -> world.scheduler.after(delay, latestFrame));
     }
 
     private void retry(int attempt, Fate fate) {
@@ -256,6 +291,7 @@ final class ConnectionScript {
     private Fate request(Optional<SimNode> via, int flags) {
         boolean first = excuses.isEmpty();
         Fate fate = connection.send(via, flags);
+        onSent();
         requireSoundPort();
         via.ifPresent(node -> sourceNat.ifPresent(it -> it.onRequest(node)));
         if (fate instanceof Fate.Delivered) {
@@ -280,6 +316,7 @@ final class ConnectionScript {
     Fate reply(int flags) {
         resetByServer |= (flags & RST) != 0;
         Fate fate = connection.respond(flags);
+        onSent();
         requireSoundPort();
         excuses.orElseThrow().onPacket(false, fate);
         return fate;
@@ -315,7 +352,8 @@ final class ConnectionScript {
         } else if (!(fate instanceof Fate.Delivered)) {
             endIntact();
         } else if (packets.size() > 1) {
-            world.scheduler.after(MEMBER_DELAY, () -> closeWith(packets.subList(1, packets.size())));
+            Duration delay = MEMBER_DELAY.plus(roundTrip(connection.wasReply()));
+            world.scheduler.after(delay, () -> closeWith(packets.subList(1, packets.size())));
         } else {
             endIntact();
             sourceNat.ifPresent(SourceNatConnection::onClosed);

@@ -113,7 +113,7 @@ final class ConnectionTraffic {
                     .filter(it -> protocol(it) == Protocol.TCP)
                     .toList());
             world.scheduler.after(
-                    dice.millis(5, dice.percent(50) ? 100 : 5_000),
+                    dice.millis(5, dice.percent(50) ? 100 : 5_000).plus(Distance.longest(world)),
                     () -> open(
                             new ClientConnection.Tuple(
                                     Protocol.TCP, closed.client(), closed.clientPort(), listener.vip()),

@@ -16,6 +16,8 @@ enum Measure {
     MOVED_WHILE_YOUNG("connections that moved before their copy"),
     /** Source NAT connections that had to stay without a copy. */
     NOT_COPIED("connections too short for a copy"),
+    /** Source NAT handshakes that have outlasted a peer's wait for an unknown connection. */
+    SLOW_HANDSHAKES("handshakes of distant clients"),
     RESET_BY_PROBE("connections reset at both ends after a probe"),
     /** Connections that kept sending after the admission of their member's successor. */
     FORMER_PRIMARY("connections to a former primary"),

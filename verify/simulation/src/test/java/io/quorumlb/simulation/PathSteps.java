@@ -25,7 +25,8 @@ final class PathSteps {
 
     static final List<StepKind> ALL = List.of(
             FAULT.of("ban", PathSteps::ban, BANNED, HOSTS, RULE)
-                    .where(world -> world.network().modes().contains(Forwarding.SOURCE_NAT))
+                    .where(world ->
+                            world.network().modes().contains(Forwarding.SOURCE_NAT) && !world.has(Trait.DISTANT))
                     .times(6),
             FAULT.of("port-lossy", step -> lose(step, nodePorts(step)), NODES, DIRECTION, LOSS)
                     .times(2),

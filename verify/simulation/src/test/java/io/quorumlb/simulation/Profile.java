@@ -10,6 +10,8 @@ enum Profile {
     /** Source NAT on shared links, as after the installation. */
     DEFAULTS,
     CONNECTIONS,
+    /** Source NAT with distant clients and members. */
+    DISTANT,
     PRIMARY,
     TUNNELS,
     POWER_LOSS,
@@ -38,6 +40,7 @@ enum Profile {
         return switch (this) {
             case ANY, DEFAULTS, LARGE, MEMBERSHIP -> List.of();
             case CONNECTIONS -> List.of(Trait.UDP, Trait.SPARE_POOL, Trait.SHORT_TIMEOUTS, Trait.THEN_IDLE);
+            case DISTANT -> List.of(Trait.DISTANT);
             case PRIMARY -> List.of(Trait.SINGLE_PRIMARY);
             case TUNNELS -> List.of(Trait.TUNNEL, Trait.SPARE_POOL, Trait.OVERFLOW);
             case POWER_LOSS -> List.of(Trait.SLOW_DISKS);
@@ -55,7 +58,9 @@ enum Profile {
 
     /** Returns the traits that its worlds never have. */
     List<Trait> excludedTraits() {
-        return this == DEFAULTS ? List.of(Trait.DEDICATED, Trait.DIRECT, Trait.TUNNEL, Trait.MODE_CHANGES) : List.of();
+        return this == DEFAULTS || this == DISTANT
+                ? List.of(Trait.DEDICATED, Trait.DIRECT, Trait.TUNNEL, Trait.MODE_CHANGES)
+                : List.of();
     }
 
     List<String> steps() {
@@ -70,7 +75,7 @@ enum Profile {
             case API -> List.of("api-burst", "service");
             case LOAD -> List.of("balance", "limit");
             case DNS -> List.of("dns-record", "dns-server");
-            case ANY, DEFAULTS, TUNNELS, WITNESS, LARGE, NODE_MEMBERS, WEBHOOKS -> List.of();
+            case ANY, DEFAULTS, DISTANT, TUNNELS, WITNESS, LARGE, NODE_MEMBERS, WEBHOOKS -> List.of();
         };
     }
 
@@ -79,6 +84,7 @@ enum Profile {
         Minimum own = switch (this) {
             case ANY, DEFAULTS, WITNESS, LARGE, NODE_MEMBERS, UPGRADE -> new PerRun(Measure.FAILOVERS, 0.3);
             case CONNECTIONS -> new PerRun(Measure.OUTLIVED_SLOT, 5);
+            case DISTANT -> new PerRun(Measure.SLOW_HANDSHAKES, 10);
             case PRIMARY -> new PerRun(Measure.FORMER_PRIMARY, 1);
             case TUNNELS -> new PerRun(Measure.OVERFLOW_PACKETS, 20);
             case POWER_LOSS -> new PerRun(Measure.LOSSY_CRASHES, 0.25);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** Delivers the controllers' probes and resets to the source NAT connections, and checks those periodically. */
 final class SourceNatChecks {
@@ -34,6 +35,7 @@ final class SourceNatChecks {
 
     private final Map<String, Long> fillingAt = new HashMap<>();
     private final List<SourceNatConnection> connections = new ArrayList<>();
+    private final List<BiConsumer<SimNode, Verdict.Departure>> listeners = new ArrayList<>();
     /** The requests of the connections that have closed too early to be copied. */
     private final Set<Tuple> closedEarly = new HashSet<>();
     /** The requests of the connections that a peer has asked for, which are copied at any age. */
@@ -135,8 +137,29 @@ final class SourceNatChecks {
         }
     }
 
+    /** Shows the controllers' packets to a listener, until the result is run. */
+    Runnable listen(BiConsumer<SimNode, Verdict.Departure> listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    /** Requires that no controller resets a member that has just sent a SYN-ACK, while it waits for the client. */
+    void onSynAck(ClientConnection connection, Duration roundTrip) {
+        world.scheduler.after(roundTrip, listen((from, departure) -> {
+            if (departure.packet().tcpHeader().equals(new TcpHeader(connection.clientSequence(), 0, TcpHeader.RST))
+                    && connection.socket().isPresent()
+                    && connection.reachesMember(departure)) {
+                throw new InvariantViolation(
+                        Invariant.ESTABLISHED_CONNECTIONS_SURVIVE,
+                        "%s resets the handshake of %s; last packets: %s"
+                                .formatted(from.id, connection.tuple, connection.history()));
+            }
+        }));
+    }
+
     /** Passes a packet that a controller has sent to the end that it reaches, if any. */
     void onPacket(SimNode from, Verdict.Departure departure) {
+        listeners.forEach(listener -> listener.accept(from, departure));
         List.copyOf(connections).forEach(connection -> connection.onPacket(from, departure));
         TcpHeader header = departure.packet().tcpHeader();
         if (header.flags() == TcpHeader.SYN) {

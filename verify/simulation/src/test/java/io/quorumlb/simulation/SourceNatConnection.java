@@ -138,17 +138,23 @@ final class SourceNatConnection {
         if (!clientReset && connection.reachesClient(departure) && world.lan.reachesRouter(from.id)) {
             if (!header.has(RST)) {
                 probed = true;
-                // With another forwarding mode the ACK reaches a host without the socket, which resets it.
-                if (script.request(ACK) instanceof Fate.Misdelivered) {
-                    onReset(true);
-                }
+                script.respond(true, () -> {
+                    // With another forwarding mode the ACK reaches a host without the socket, which resets it.
+                    if (!isOver() && script.request(ACK) instanceof Fate.Misdelivered) {
+                        onReset(true);
+                    }
+                });
             } else if (header.sequence() == connection.memberSequence()) {
                 onReset(true);
             }
         } else if (!memberReset && connection.reachesMember(departure) && world.reaches(from, connection.host())) {
             if (!header.has(RST)) {
                 probed = true;
-                var _ = script.reply(ACK);
+                script.respond(false, () -> {
+                    if (!isOver()) {
+                        var _ = script.reply(ACK);
+                    }
+                });
             } else if (header.sequence() == connection.clientSequence()) {
                 onReset(false);
             }
@@ -168,7 +174,9 @@ final class SourceNatConnection {
     void check() {
         if (isEnded(world.latest())) {
             endedAt = OptionalLong.of(endedAt.orElse(world.now()));
-            if (isTcp() && world.now() - endedAt.getAsLong() >= RESET_MAX.toNanos()) {
+            if (isTcp()
+                    && world.now() - endedAt.getAsLong()
+                            >= RESET_MAX.plus(Distance.longest(world)).toNanos()) {
                 requireReset();
                 closed = script.isOver();
             }
