@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /** A connection that has had a response breaks only for a cause that the connection guarantee allows. */
 final class ConnectionRule {
@@ -33,6 +34,12 @@ final class ConnectionRule {
                     causes.breaks().findUnused(connection).ifPresent(cause -> run.countUnharmed(BROKEN + cause));
                 }
             }
+            for (Connection connection : causes.service().distantConnections) {
+                if (connection.outcome() != Outcome.OK) {
+                    findForDistant(connection, causes)
+                            .ifPresentOrElse(cause -> run.explain(BROKEN + cause), () -> unexplained.add(connection));
+                }
+            }
             for (Span burst : Span.union(unexplained.stream()
                     .map(connection -> Span.at(connection.end()).widen(0, TOGETHER)))) {
                 findings.add(finding(
@@ -52,6 +59,23 @@ final class ConnectionRule {
         return causes.breaks()
                 .find(connection)
                 .or(() -> lost ? causes.outages().find(Loss.last(connection)) : Optional.empty());
+    }
+
+    /** The packets of a distant client's handshake may have met any outage until its first response. */
+    private static Optional<String> findForDistant(Connection connection, Causes causes) {
+        if (!connection.member().isEmpty()) {
+            return find(connection, causes);
+        }
+        if (causes.paths().moved(new Span(connection.at(), connection.end()))) {
+            // Its repeated SYN opens a second handshake on the other node.
+            return Optional.of("handshake in flight");
+        }
+        return causes.breaks()
+                .find(connection)
+                .or(() -> LongStream.iterate(connection.at(), at -> at <= connection.end(), at -> at + SECOND / 10)
+                        .mapToObj(at -> causes.outages().find(new Loss(connection, Span.at(at), true, false)))
+                        .flatMap(Optional::stream)
+                        .findFirst());
     }
 
     private static Finding finding(List<Connection> broken, Causes causes, Run run) {

@@ -40,8 +40,11 @@ import java.util.stream.Stream;
 final class Service {
     final String name;
 
-    /** In the order of their start. */
+    /** Those of nearby clients, in the order of their start. */
     final List<Connection> connections;
+
+    /** Their times show little about the cluster, so only their outcomes are checked. */
+    final List<Connection> distantConnections;
 
     /** The pools that the listener ever used. */
     final Set<String> pools = new TreeSet<>();
@@ -90,7 +93,12 @@ final class Service {
         this.name = name;
         this.run = run;
         connections = run.connections.stream()
-                .filter(connection -> connection.listener().equals(name))
+                .filter(connection ->
+                        connection.listener().equals(name) && connection.pattern() != Connection.Pattern.DISTANT)
+                .toList();
+        distantConnections = run.connections.stream()
+                .filter(connection ->
+                        connection.listener().equals(name) && connection.pattern() == Connection.Pattern.DISTANT)
                 .toList();
         Optional<Settings> current = Optional.empty();
         long since = -Span.NEVER;

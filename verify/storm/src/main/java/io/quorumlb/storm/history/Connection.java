@@ -62,7 +62,9 @@ public record Connection(
         /** Long silences between requests, without keepalives. */
         IDLE,
         /** UDP only: as {@code LONG}, but all datagrams after the first exchange are fragmented. */
-        FRAGMENTED
+        FRAGMENTED,
+        /** TCP only: a few requests of a client whose packets are 0.3 to 2 s late, and sometimes repeated. */
+        DISTANT
     }
 
     /** How the connection ended. */

@@ -53,6 +53,17 @@ class ConnectionRuleTest {
     }
 
     @Test
+    void distantClientMayBeSlowButIsResetOnlyForACause() {
+        assertForbidden(sourceNat().distant(30, 34, Outcome.RESET));
+        assertAllowed(
+                "member killed",
+                sourceNat()
+                        .distant(10, 14, Outcome.OK)
+                        .distant(30, 34, Outcome.RESET)
+                        .fault(Kind.KILL_MEMBER, 33, 40, "be1"));
+    }
+
+    @Test
     void faultThatTheConnectionSurvivedOrThatCameLaterIsNoCause() {
         assertForbidden(reset(nat().fault(Kind.KILL_MEMBER, 15, 20, "be1")));
         assertForbidden(reset(nat().fault(Kind.KILL_MEMBER, 33, 40, "be1")));

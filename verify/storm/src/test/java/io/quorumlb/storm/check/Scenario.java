@@ -426,6 +426,25 @@ public final class Scenario {
         return this;
     }
 
+    /** Adds a distant client's connection, whose first request is reset or gets a response. */
+    Scenario distant(double from, double to, Outcome outcome) {
+        boolean served = outcome == Outcome.OK;
+        return add(new Connection(
+                micros(from),
+                micros(to),
+                "web",
+                Transport.TCP,
+                Connection.Pattern.DISTANT,
+                "",
+                OptionalLong.of(micros(to) - 1_000),
+                served ? "be1" : "",
+                served ? OptionalLong.of(micros(to)) : OptionalLong.empty(),
+                micros(to) - 1_000,
+                outcome,
+                "",
+                List.of()));
+    }
+
     /** Adds a TCP connection that is reset by its next request. */
     public Scenario reset(String member, double opened, double lastResponse, double end) {
         return broken(Transport.TCP, Outcome.RESET, member, opened, lastResponse, end - 0.001, end);
