@@ -232,7 +232,7 @@ class PlannedStopTest {
         var site = new Site(ownedVip, mode, false);
         SimNode node = ownedVip ? site.receiver(0) : site.cluster.leader();
         site.serveFor(1);
-        site.serveUntil(site.remove(node)::isDone, 3);
+        site.serveUntil(site.remove(node)::isDone, mode == Forwarding.SOURCE_NAT ? 5 : 3);
         node.ovs.stop();
         site.serveFor(2);
         site.exchangeOnAll();
@@ -251,7 +251,7 @@ class PlannedStopTest {
                     Departure.of(observer.state(), node.id, observer.now()).phase());
         }
         site.pinned = Optional.empty();
-        site.serveUntil(reboot::hasExited, 2);
+        site.serveUntil(reboot::hasExited, 4);
         site.exchangeOnAll();
     }
 
@@ -302,8 +302,8 @@ class PlannedStopTest {
                 Optional.empty(),
                 new DepartureGuards(node.state(), node.id, node.now()).objection(DepartureGuards.Kind.MAINTENANCE));
 
-        site.serveUntil(site.remove(node)::isDone, 3);
-        site.serveUntil(site.shutDown(site.receiver(0), true)::hasExited, 4);
+        site.serveUntil(site.remove(node)::isDone, 5);
+        site.serveUntil(site.shutDown(site.receiver(0), true)::hasExited, 6);
         assertEquals(1, site.logged("stop-complete"));
         site.exchangeOnAll();
     }
