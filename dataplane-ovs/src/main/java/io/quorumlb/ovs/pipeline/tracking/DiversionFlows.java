@@ -22,6 +22,7 @@ import static io.quorumlb.ovs.pipeline.layout.ConnectionState.WRITE;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.connection.ConnectionEntry;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.Action;
@@ -35,6 +36,7 @@ import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.RegisterFlags;
+import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import io.quorumlb.ovs.pipeline.priority.DiversionPriority;
 import io.quorumlb.ovs.pipeline.priority.MemberPriority;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
@@ -87,6 +89,9 @@ final class DiversionFlows {
                         release()));
         for (int member : tracking.lostUdp()) {
             flows.add(DiversionPriority.LOST_MEMBER, FLAGS.on(DIVERTED | UDP).in(to(member)), cookie, release());
+            if (!tracking.lostTcp().contains(member)) {
+                releaseHandshakes(member, cookie, flows);
+            }
             if (!tracking.learning().isEmpty()) {
                 flows.add(
                         DiversionPriority.LOST_UDP_ENTRY,
@@ -110,6 +115,19 @@ final class DiversionFlows {
                 flows.add(
                         DiversionPriority.STALE_ENTRY, unremembered.in(SlotSets.ofPool(pool.id())), cookie, release());
             }
+        }
+    }
+
+    /** A failed member may keep its connections, but a client must not repeat its SYN to it until the host timeout. */
+    private static void releaseHandshakes(int member, long cookie, FlowList flows) {
+        for (IpFamily family : IpFamily.values()) {
+            flows.add(
+                    DiversionPriority.LOST_MEMBER,
+                    FLAGS.on(DIVERTED | KNOWN)
+                            .off(UDP | ESTABLISHED)
+                            .in(TcpFlags.syn(family).with(MEMBER, member)),
+                    cookie,
+                    release());
         }
     }
 

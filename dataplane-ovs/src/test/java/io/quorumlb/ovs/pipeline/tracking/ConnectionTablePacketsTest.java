@@ -210,6 +210,31 @@ public class ConnectionTablePacketsTest {
         assertEquals(RESET, network.client().echo(recorded.getLast(), 1));
     }
 
+    @ParameterizedTest
+    @EnumSource(IpFamily.class)
+    void failedMemberKeepsItsConnectionsButNotItsUnansweredHandshakes(IpFamily tested) throws DatapathException {
+        family = tested;
+        ServedPool returned = handingOver(epoch, onFirst(), onSecond(), onFirst());
+        serve(returned);
+        List<Greeting> established = connect(1, FIRST);
+        ServedMember first = returned.members().getFirst();
+        var unplugged = new ServedMember(
+                first.id(),
+                first.address(),
+                first.port(),
+                first.segment(),
+                Optional.of(MacAddress.parse("02:00:00:00:de:ad")));
+        serve(returned.with(List.of(unplugged, returned.members().getLast())));
+        int port = CLIENT_PORTS.incrementAndGet();
+        assertEquals(
+                FlatHost.TIMEOUT,
+                network.client().result("open", FlatFixture.vip(family), PORT, FlatNetwork.SLOWNESS, port));
+
+        serve(TrackingFixture.losing(handingOver(epoch, onFirst(), onSecond()), List.of(), List.of(MEMBER_1)));
+
+        assertAlive(1, at(SECOND, List.of(openFrom(port))), established);
+    }
+
     /** Without entries, the switch cannot tell member 1's connections from those that member 2 accepted meanwhile. */
     @Test
     void silentSuccessorDelaysTheResetOfALostMembersConnections() throws DatapathException {
