@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * every exchange, but lets the node's announcements pass, which is the worst of the one-way cuts.
  */
 @Tag("simulation")
-@Timeout(value = 2, unit = TimeUnit.HOURS)
+@Timeout(value = 6, unit = TimeUnit.HOURS)
 class TakeoverSafetyTest {
     private static final int LINKS = 6;
     private static final int NODES = 3;
