@@ -367,15 +367,12 @@ final class Eligibility {
             return;
         }
         List<Member> held = withinMassFailureShare(flapping);
-        if (held.isEmpty()) {
-            holds.add(Hold.of(
-                    Guard.FLAPPING,
-                    "%s would be held down, but %s"
-                            .formatted(
-                                    NameLists.of(flapping),
-                                    flapping.size() == eligible.size()
-                                            ? "no other member is up"
-                                            : "too few other members are up")));
+        if (held.isEmpty() || isMostlyUnstable()) {
+            String reason = flapping.size() == eligible.size()
+                    ? "no other member is up"
+                    : held.isEmpty() ? "too few other members are up" : "most of the pool has failed recently";
+            holds.add(
+                    Hold.of(Guard.FLAPPING, "%s would be held down, but %s".formatted(NameLists.of(flapping), reason)));
             return;
         }
         held.forEach(member -> {
@@ -386,6 +383,23 @@ final class Eligibility {
                 Guard.FLAPPING,
                 "%s is up but flapping: held down until its penalty is below %d or the guard is overridden"
                         .formatted(NameLists.of(held), pool.guards().flapping().reuse())));
+    }
+
+    /**
+     * Returns true if more than half of the weight has failed recently, not counting members that have long been down.
+     * The cause is then shared, as in an overload or a rolling restart, and holding a member out would only add load to
+     * others that are no better.
+     */
+    private boolean isMostlyUnstable() {
+        long balance = 0;
+        for (Member member : candidates) {
+            if (view.unstable().contains(member.id())) {
+                balance += member.weight();
+            } else if (healthy(member)) {
+                balance -= member.weight();
+            }
+        }
+        return balance > 0;
     }
 
     /** Returns those of some eligible members that the pool can spare. A doubtful member is better than an overloaded pool. */

@@ -15,6 +15,7 @@ import java.util.TreeSet;
  * @param newlyDisputed the disputed members that a majority has only just seen down
  * @param lastSeenDown the members whose last decided verdict is down
  * @param flapping the members that flap damping holds down
+ * @param unstable the members that are flapping, or whose verdict has changed within the half-life of the flap penalty
  * @param recentlyDown by ID, the effective weight of the members that verdicts took down within the guard's window
  * @param admitted the members that were already up when an operator enabled them after the current generation
  * @param unreachable the members whose host is {@linkplain Verdicts#unreachable unreachable}
@@ -32,6 +33,7 @@ public record PoolView(
         SortedSet<Integer> newlyDisputed,
         SortedSet<Integer> lastSeenDown,
         SortedSet<Integer> flapping,
+        SortedSet<Integer> unstable,
         SortedMap<Integer, Integer> recentlyDown,
         SortedSet<Integer> admitted,
         SortedSet<Integer> unreachable,
@@ -61,6 +63,7 @@ public record PoolView(
         newlyDisputed = Collections.unmodifiableSortedSet(new TreeSet<>(newlyDisputed));
         lastSeenDown = Collections.unmodifiableSortedSet(new TreeSet<>(lastSeenDown));
         flapping = Collections.unmodifiableSortedSet(new TreeSet<>(flapping));
+        unstable = Collections.unmodifiableSortedSet(new TreeSet<>(unstable));
         recentlyDown = Collections.unmodifiableSortedMap(new TreeMap<>(recentlyDown));
         admitted = Collections.unmodifiableSortedSet(new TreeSet<>(admitted));
         unreachable = Collections.unmodifiableSortedSet(new TreeSet<>(unreachable));
@@ -74,6 +77,7 @@ public record PoolView(
     public static PoolView of(SortedMap<Integer, Verdict> verdicts) {
         return new PoolView(
                 verdicts,
+                new TreeSet<>(),
                 new TreeSet<>(),
                 new TreeSet<>(),
                 new TreeSet<>(),
@@ -97,6 +101,7 @@ public record PoolView(
                 newlyDisputed,
                 lastSeenDown,
                 flapping,
+                unstable,
                 recentlyDown,
                 admitted,
                 unreachable,

@@ -113,6 +113,7 @@ public final class TestObjects {
                 none,
                 none,
                 none,
+                none,
                 new TreeMap<>(),
                 none,
                 none,

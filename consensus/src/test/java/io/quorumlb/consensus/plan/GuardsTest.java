@@ -208,6 +208,36 @@ class GuardsTest {
     }
 
     @Test
+    void dampingEndsOnceMostOfTheWeightHasFailedRecently() {
+        pool.see(PoolFixture.DOWN, 1);
+        pool.commit();
+        pool.flapping.add(1);
+        pool.unstable.addAll(List.of(1, 2));
+        pool.see(PoolFixture.UP, 1);
+        assertEquals(List.of("held-down-flapping"), pool.held(), "half of the pool is stable");
+
+        pool.unstable.add(3);
+        assertEquals(
+                "be1 would be held down, but most of the pool has failed recently",
+                pool.commit().holds().getFirst().detail());
+        assertEquals(List.of(1, 2, 3, 4), pool.eligible());
+    }
+
+    @Test
+    void memberThatHasLongBeenDownCountsNeitherForNorAgainstDamping() {
+        pool.see(PoolFixture.DOWN, 1, 3, 4);
+        pool.commit();
+        pool.flapping.add(1);
+        pool.unstable.add(1);
+        pool.see(PoolFixture.UP, 1);
+        assertEquals(List.of("held-down-flapping"), pool.held());
+
+        pool.unstable.add(2);
+        pool.commit();
+        assertEquals(List.of(1, 2), pool.eligible());
+    }
+
+    @Test
     void panicIsOffByDefault() {
         pool.see(PoolFixture.DOWN, 1, 2, 3);
         pool.commit();

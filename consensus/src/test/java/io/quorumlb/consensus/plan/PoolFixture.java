@@ -44,6 +44,7 @@ final class PoolFixture {
     final SortedSet<Integer> young = new TreeSet<>();
     final SortedSet<Integer> lastSeenDown = new TreeSet<>();
     final SortedSet<Integer> flapping = new TreeSet<>();
+    final SortedSet<Integer> unstable = new TreeSet<>();
     final SortedMap<Integer, Integer> recentlyDown = new TreeMap<>();
     final SortedSet<Integer> letIn = new TreeSet<>();
     final SortedSet<Integer> unreachable = new TreeSet<>();
@@ -127,6 +128,7 @@ final class PoolFixture {
                 young,
                 lastSeenDown,
                 flapping,
+                unstable,
                 recentlyDown,
                 letIn,
                 unreachable,

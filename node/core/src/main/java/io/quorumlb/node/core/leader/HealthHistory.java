@@ -225,6 +225,7 @@ public final class HealthHistory {
         SortedSet<Integer> young = new TreeSet<>();
         SortedSet<Integer> lastSeenDown = new TreeSet<>();
         SortedSet<Integer> flapping = new TreeSet<>();
+        SortedSet<Integer> unstable = new TreeSet<>();
         SortedSet<Integer> letIn = new TreeSet<>();
         // While blind observers recover member by member, the remaining members must not look like a small failure.
         boolean massFailure = planning.pool(pool.id())
@@ -271,6 +272,9 @@ public final class HealthHistory {
             if (history.penalty(now, pool.guards().flapping()).heldDown()) {
                 flapping.add(member.id());
             }
+            if (history.isUnstable(now, pool.guards().flapping())) {
+                unstable.add(member.id());
+            }
             if (planning.pool(pool.id())
                     .generationAt()
                     .filter(history::admittedSince)
@@ -291,6 +295,7 @@ public final class HealthHistory {
                 young,
                 lastSeenDown,
                 flapping,
+                unstable,
                 recent,
                 letIn,
                 unreachable,

@@ -61,6 +61,7 @@ public final class DryRunPlan {
                 known.newlyDisputed(),
                 known.lastSeenDown(),
                 known.flapping(),
+                known.unstable(),
                 known.recentlyDown(),
                 letIn,
                 known.unreachable(),

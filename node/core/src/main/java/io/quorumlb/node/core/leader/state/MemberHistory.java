@@ -54,6 +54,13 @@ public record MemberHistory(
         return penalty.after(now.since(penaltyAt), settings);
     }
 
+    /** Returns true if the member is flapping, or has been penalised within the last half-life. */
+    public boolean isUnstable(MonotonicTime now, Flapping settings) {
+        return penalty.points() > 0
+                && (now.since(penaltyAt).compareTo(settings.halfLife()) < 0
+                        || penalty(now, settings).heldDown());
+    }
+
     public MemberHistory withoutPenalty(MonotonicTime now) {
         return new MemberHistory(decided, decidedAt, FlapPenalty.NONE, now, seen, enabledAt, undecidedSince);
     }
