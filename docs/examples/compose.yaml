@@ -20,18 +20,22 @@ segments:
   - {node: n1, address: "fd00:30::251"}
   - {node: n2, address: "fd00:30::252"}
   - {node: n3, address: "fd00:30::253"}
+# These pools reset the connections of a failed member at once, so that each fault shows in the lab.
 pools:
 - name: web
   algorithm: HASH_ALGORITHM_V1
   slots: 1024
+  onFailure: reset
   monitor: {type: MONITOR_TYPE_HTTP, path: /health, intervalMillis: 1000, timeoutMillis: 500, rise: 2, fall: 3}
 - name: web2
   algorithm: HASH_ALGORITHM_V2
   slots: 1024
+  onFailure: reset
   monitor: {type: MONITOR_TYPE_HTTP, path: /health, intervalMillis: 1000, timeoutMillis: 500, rise: 2, fall: 3}
 - name: web6
   algorithm: HASH_ALGORITHM_V2
   slots: 1024
+  onFailure: reset
   monitor: {type: MONITOR_TYPE_HTTP, path: /health, intervalMillis: 1000, timeoutMillis: 500, rise: 2, fall: 3}
 members:
 - {name: be1, pool: web, segment: p2, address: "10.20.0.2:8080", weight: 1}

@@ -140,6 +140,8 @@ public enum Feature {
     /** A webhook may have no limit on its attempts. Those with the earlier default limit lose it. */
     UNLIMITED_WEBHOOK_ATTEMPTS(7),
 
+    /** A pool stores a host timeout of 2 s, which differs from the default. */
+    EXPLICIT_HOST_TIMEOUT(7),
     /** A member may not be a cluster port of a node, and a tenant's VIP must lie in a segment or a VIP prefix. */
     ADDRESS_CONFINEMENT(7);
 

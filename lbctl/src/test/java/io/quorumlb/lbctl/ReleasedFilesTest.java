@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.proto.v1.OnFailure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.util.JsonFormat;
@@ -37,8 +38,17 @@ class ReleasedFilesTest {
         String json = Files.readString(Path.of(yaml.toString().replace(".yaml", ".json")));
         Site.Builder meant = Site.newBuilder();
         JsonFormat.parser().merge(json, meant);
-        assertEquals(meant.build(), ManifestReader.read("yaml", Files.readString(yaml)));
+        assertEquals(withoutResets(meant.build()), withoutResets(ManifestReader.read("yaml", Files.readString(yaml))));
         assertEquals(meant.build(), ManifestReader.read("json", json));
+    }
+
+    /** Releases up to 1.3.0 expanded a service's {@code reset} to an unset field. */
+    private static Site withoutResets(Site site) {
+        Site.Builder builder = site.toBuilder();
+        builder.getPoolsBuilderList().stream()
+                .filter(pool -> pool.getOnFailure() == OnFailure.ON_FAILURE_RESET)
+                .forEach(pool -> pool.clearOnFailure());
+        return builder.build();
     }
 
     @Test

@@ -63,9 +63,9 @@ class ServiceCommandsTest {
 
     @Test
     void hostTimeoutAndPathChecksAreSettingsOfServices() {
-        ok("service create patient 198.51.100.117:80 a=198.51.100.118 --forwarding source-nat --host-timeout 30s"
+        ok("service create patient 198.51.100.117:80 a=198.51.100.118 --forwarding source-nat --host-timeout 40s"
                 + " --no-path-checks");
-        assertShows(eventually("pool show patient"), "host_timeout_millis +30000");
+        assertShows(eventually("pool show patient"), "host_timeout_millis +40000");
         assertShows(eventually("pool show patient"), "path_checks +(false|no)");
         assertShows(ok("export --minimal"), "pathChecks: false");
 
@@ -314,9 +314,9 @@ class ServiceCommandsTest {
         assertShows(ok("pool set modes --forwarding nat"), "forwarding direct -> ");
         assertShows(ok("pool set modes --forwarding nat"), "no changes");
 
-        assertShows(ok("pool set modes --on-failure drain"), "on.failure reset -> drain");
-        assertShows(ok("pool show modes"), "on.failure +drain");
+        assertShows(ok("pool show modes"), "on.failure +drain", "host_timeout_millis +30000");
         assertShows(ok("pool set modes --on-failure reset"), "on.failure drain -> reset");
+        assertShows(ok("pool set modes --on-failure drain"), "on.failure reset -> drain");
     }
 
     @Test

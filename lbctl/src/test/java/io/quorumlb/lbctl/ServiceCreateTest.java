@@ -183,11 +183,12 @@ class ServiceCreateTest {
     @ParameterizedTest
     @CsvSource({
         "192.0.2.21, ON_FAILURE_DRAIN",
-        "192.0.2.21 --on-failure reset, ON_FAILURE_UNSPECIFIED",
+        "192.0.2.21 --on-failure reset, ON_FAILURE_RESET",
+        "192.0.2.21 --single-primary, ON_FAILURE_RESET",
         "192.0.2.21 --protocol udp --monitor tcp, ON_FAILURE_UNSPECIFIED"
     })
     void tcpServiceDrainsFailedMembersByDefault(String arguments, OnFailure expected) {
-        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+        try (var node = node(3, segment("lan", "192.0.2.0/24", ""))) {
             node.answers("Apply", created(4));
             CommandResult.at(node, CREATE + arguments).endsWith(ExitCode.SUCCESS);
             assertEquals(expected, applied(node).getLast().getSite().getPools(0).getOnFailure());
@@ -288,16 +289,6 @@ class ServiceCreateTest {
                     .endsWith(ExitCode.FAILURE)
                     .prints(field + " needs feature level 2, but the cluster is at level 1: upgrade or start n2 first");
             assertEquals(List.of(), node.requestIds());
-        }
-    }
-
-    @Test
-    void natServiceNeedsNoNewFeatureLevel() {
-        try (var node = node(1, segment("rack", "10.1.0.0/24", ""))) {
-            node.answers("Apply", created(4));
-            CommandResult.at(node, CREATE + "10.1.0.5 --forwarding nat --on-failure reset")
-                    .endsWith(ExitCode.SUCCESS)
-                    .prints("must route its replies through the nodes");
         }
     }
 }

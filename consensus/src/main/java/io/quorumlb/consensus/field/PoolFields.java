@@ -64,7 +64,7 @@ public final class PoolFields {
     public static final ObjectField<Pool, Boolean> LOG_CONNECTIONS =
             new ObjectField<>("log_connections", "connection log", Pool::logConnections, Pool::withLogConnections);
 
-    public static final ObjectField<Pool, Duration> HOST_TIMEOUT =
+    public static final ObjectField<Pool, Optional<Duration>> HOST_TIMEOUT =
             new ObjectField<>("host_timeout_millis", "host timeout", Pool::hostTimeout, Pool::withHostTimeout);
 
     public static final ObjectField<Pool, Boolean> PATH_CHECKS =

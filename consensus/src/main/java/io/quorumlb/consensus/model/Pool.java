@@ -41,7 +41,8 @@ import java.util.Optional;
  * @param healthyStandbys true if the standbys of a single-primary pool are expected to pass their check
  * @param lease the time for which a node forwards a single-primary pool without contact with a quorum
  * @param logConnections true if the nodes write the pool's connections to their connection logs
- * @param hostTimeout the time for which the host of a member that is down must be silent to count as unreachable
+ * @param hostTimeout the time for which the host of a member that is down must be silent to count as unreachable;
+ *     empty for the default
  * @param pathChecks true if the nodes check the paths from their source addresses to the members
  * @param service the other objects of the pool's service; empty if only their names connect them
  * @param portPool true for a linked pool that the state machine maintains for a port of a service
@@ -76,7 +77,7 @@ public record Pool(
         boolean healthyStandbys,
         Duration lease,
         boolean logConnections,
-        Duration hostTimeout,
+        Optional<Duration> hostTimeout,
         boolean pathChecks,
         Optional<ServiceParts> service,
         boolean portPool,
@@ -101,7 +102,7 @@ public record Pool(
         PoolTimeout.TCP_IDLE.require(tcpIdleTimeout);
         PoolTimeout.UDP_IDLE.require(udpIdleTimeout);
         PoolTimeout.LEASE.require(lease);
-        PoolTimeout.HOST.require(hostTimeout);
+        hostTimeout.ifPresent(PoolTimeout.HOST::require);
         affinityTimeout.ifPresent(PoolTimeout.AFFINITY::require);
         if (minEligible < 1 || minEligible > MIN_ELIGIBLE_MAX) {
             throw new IllegalArgumentException(
@@ -113,7 +114,7 @@ public record Pool(
         }
     }
 
-    /** Returns a pool whose other fields have their defaults. */
+    /** Returns a pool whose other fields have the values that the Raft log leaves unset. */
     public static Pool withDefaults(int id, String name, HashAlgoVersion algorithm, int slots, HealthMonitor monitor) {
         return new Pool(
                 id,
@@ -141,7 +142,7 @@ public record Pool(
                 false,
                 PoolTimeout.LEASE_DEFAULT,
                 false,
-                PoolTimeout.HOST_DEFAULT,
+                Optional.empty(),
                 true,
                 Optional.empty(),
                 false,
@@ -170,6 +171,11 @@ public record Pool(
                 .slots(newSlots)
                 .upgrade(Optional.empty())
                 .build();
+    }
+
+    /** Returns the host timeout, or its default. */
+    public Duration effectiveHostTimeout() {
+        return hostTimeout.orElse(singlePrimary ? PoolTimeout.PRIMARY_HOST_DEFAULT : PoolTimeout.HOST_DEFAULT);
     }
 
     /** Returns the connection limit of one of the pool's members; 0 for none. */

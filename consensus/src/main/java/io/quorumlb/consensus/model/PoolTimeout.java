@@ -22,8 +22,11 @@ public enum PoolTimeout {
     /** The default of {@link Pool#lease}, and the only length in release 1.0.0. */
     public static final Duration LEASE_DEFAULT = Duration.ofSeconds(3);
 
-    /** The default of {@link Pool#hostTimeout}. Connections survive a few lost packets, and so a few lost probes. */
-    public static final Duration HOST_DEFAULT = Duration.ofSeconds(2);
+    /** The default of {@link Pool#hostTimeout}. TCP survives a server that is frozen for a snapshot or a migration. */
+    public static final Duration HOST_DEFAULT = Duration.ofSeconds(30);
+
+    /** The same for a single-primary pool, whose clients must not wait for a dead primary. */
+    public static final Duration PRIMARY_HOST_DEFAULT = Duration.ofSeconds(2);
 
     private final String field;
     private final int minSeconds;

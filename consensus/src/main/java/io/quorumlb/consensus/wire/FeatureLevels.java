@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.wire;
 
+import io.quorumlb.proto.v1.Pool;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
@@ -21,6 +22,9 @@ import java.util.OptionalInt;
  * Computes the feature level that a message requires, from the options of level.proto on its fields and enum values.
  */
 public final class FeatureLevels {
+    /** A node without {@link Feature#EXPLICIT_HOST_TIMEOUT} would store this value as unset, and so differ from its peers. */
+    private static final int OMITTED_HOST_TIMEOUT_MILLIS = 2000;
+
     private FeatureLevels() {}
 
     /**
@@ -69,6 +73,8 @@ public final class FeatureLevels {
                 Math.max(required(update), requiredByMask(update.getUpdateMask(), update.getValues()));
             case UpdateMember update ->
                 Math.max(required(update), requiredByMask(update.getUpdateMask(), update.getValues()));
+            case Pool pool when pool.getHostTimeoutMillis() == OMITTED_HOST_TIMEOUT_MILLIS ->
+                Math.max(required(pool), Feature.EXPLICIT_HOST_TIMEOUT.level());
             case WebhookSettings settings ->
                 Math.max(
                         settings.hasMaxAttempts() && settings.getMaxAttempts() == Webhook.UNLIMITED

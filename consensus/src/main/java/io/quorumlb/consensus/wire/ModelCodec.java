@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.wire;
 
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Listener;
@@ -162,6 +163,16 @@ public final class ModelCodec {
     /** Returns the pool as a message. */
     public static io.quorumlb.proto.v1.Pool toWire(Pool pool) {
         return PoolCodec.toWire(pool);
+    }
+
+    /** Returns the pool for an API response. It names its {@code on_failure}, so that a copy of it gets the same. */
+    public static io.quorumlb.proto.v1.Pool toResponse(Pool pool) {
+        var message = PoolCodec.toWire(pool);
+        return pool.onFailure() == OnFailure.RESET
+                ? message.toBuilder()
+                        .setOnFailure(io.quorumlb.proto.v1.OnFailure.ON_FAILURE_RESET)
+                        .build()
+                : message;
     }
 
     /** Returns the pool of a message. */

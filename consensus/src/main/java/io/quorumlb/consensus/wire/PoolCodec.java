@@ -114,9 +114,8 @@ public final class PoolCodec {
                             io.quorumlb.proto.v1.Pool.Builder::setLogConnections),
                     new Binding<>(
                             PoolFields.HOST_TIMEOUT,
-                            message -> timeout(PoolTimeout.HOST, message.getHostTimeoutMillis())
-                                    .orElse(PoolTimeout.HOST_DEFAULT),
-                            (message, time) -> message.setHostTimeoutMillis(millis(time, PoolTimeout.HOST_DEFAULT))),
+                            message -> timeout(PoolTimeout.HOST, message.getHostTimeoutMillis()),
+                            (message, time) -> time.ifPresent(set -> message.setHostTimeoutMillis((int) set.toMillis()))),
                     new Binding<>(
                             PoolFields.PATH_CHECKS,
                             message -> !message.hasPathChecks() || message.getPathChecks(),

@@ -168,8 +168,8 @@ final class RandomObjects {
                 .logConnections(forwarding == Forwarding.SOURCE_NAT && interval.toMillis() % 5 == 0)
                 .hostTimeout(
                         forwarding == Forwarding.SOURCE_NAT && interval.toMillis() % 3 == 0
-                                ? Duration.ofSeconds(30)
-                                : PoolTimeout.HOST_DEFAULT)
+                                ? Optional.of(Duration.ofSeconds(interval.toMillis() % 2 == 0 ? 30 : 2))
+                                : Optional.empty())
                 .pathChecks(forwarding != Forwarding.SOURCE_NAT || interval.toMillis() % 4 != 0)
                 .onFailure(forwarding == Forwarding.DIRECT ? OnFailure.DRAIN : OnFailure.RESET)
                 .tcpIdleTimeout(

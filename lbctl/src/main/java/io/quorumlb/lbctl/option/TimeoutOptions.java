@@ -35,15 +35,15 @@ public final class TimeoutOptions {
             paramLabel = "DURATION",
             converter = DurationConverter.Host.class,
             description = "Time for which the host of a member that is down must be silent before the connections that"
-                    + " it has kept are reset, 1s..1h. Default: 2s.")
+                    + " it has kept are reset, 1s..1h. Default: 30s; 2s for a single primary.")
     private Optional<Duration> host = Optional.empty();
 
-    /** Applies the options to a pool. A default value is left unset, as the cluster returns it. */
+    /** Applies the options to a pool. A default idle timeout is left unset, as the cluster returns it. */
     public void applyTo(Pool.Builder pool) {
         tcpIdle.ifPresent(time -> pool.setTcpIdleTimeoutMillis(millis(time, PoolTimeouts.TCP_IDLE_DEFAULT_MILLIS)));
         udpIdle.ifPresent(time -> pool.setUdpIdleTimeoutMillis(millis(time, PoolTimeouts.UDP_IDLE_DEFAULT_MILLIS)));
         affinity.ifPresent(time -> pool.setAffinityTimeoutMillis((int) time.toMillis()));
-        host.ifPresent(time -> pool.setHostTimeoutMillis(millis(time, PoolTimeouts.HOST_DEFAULT_MILLIS)));
+        host.ifPresent(time -> pool.setHostTimeoutMillis((int) time.toMillis()));
     }
 
     static int millis(Duration time, int defaultMillis) {

@@ -7,11 +7,12 @@ public final class OnFailureText {
     /** The values of the option. */
     public static final String VALUES = "reset|drain";
 
-    /** The help of the option, without the default. */
+    /** The help of the option. */
     public static final String HELP = "Effect of a failed health check on the member's established TCP connections."
             + " With reset, they are reset, as a database failover needs: at once with source NAT, and in the other modes"
             + " at the client's next packet, so that a client that only waits needs TCP keepalives. With drain, they"
-            + " stay until the member's host is unreachable. UDP flows move to another member with both values.";
+            + " stay until the member's host is unreachable. UDP flows move to another member with both values."
+            + " Default: drain; reset for a single primary.";
 
     private OnFailureText() {}
 
@@ -21,12 +22,11 @@ public final class OnFailureText {
     }
 
     /**
-     * Parses the option's value. Returns the default as unset, which every release accepts.
+     * Parses the option's value.
      *
      * @throws io.quorumlb.lbctl.run.CommandFailure if the value is unknown
      */
     public static OnFailure parse(String text) {
-        OnFailure value = EnumNames.parse(OnFailure.values(), text, "--on-failure");
-        return value == OnFailure.ON_FAILURE_RESET ? OnFailure.ON_FAILURE_UNSPECIFIED : value;
+        return EnumNames.parse(OnFailure.values(), text, "--on-failure");
     }
 }

@@ -38,7 +38,7 @@ final class PoolOptions {
     @Option(
             names = "--on-failure",
             paramLabel = OnFailureText.VALUES,
-            description = OnFailureText.HELP + " Default: reset.")
+            description = OnFailureText.HELP)
     private Optional<String> onFailure = Optional.empty();
 
     @Option(

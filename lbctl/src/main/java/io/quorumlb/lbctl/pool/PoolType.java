@@ -70,12 +70,10 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
     protected Pool withDefaults(Pool pool) {
         Pool.Builder shown = pool.toBuilder()
                 .setTcpIdleTimeoutMillis(PoolTimeouts.tcpIdleMillis(pool))
-                .setUdpIdleTimeoutMillis(PoolTimeouts.udpIdleMillis(pool));
+                .setUdpIdleTimeoutMillis(PoolTimeouts.udpIdleMillis(pool))
+                .setHostTimeoutMillis(PoolTimeouts.hostMillis(pool));
         if (pool.getSinglePrimary() && pool.getLeaseMillis() == 0) {
             shown.setLeaseMillis(PoolTimeouts.LEASE_DEFAULT_MILLIS);
-        }
-        if (pool.getHostTimeoutMillis() == 0) {
-            shown.setHostTimeoutMillis(PoolTimeouts.HOST_DEFAULT_MILLIS);
         }
         if (pool.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT && !pool.hasPathChecks()) {
             shown.setPathChecks(true);

@@ -29,7 +29,7 @@ final class ServicePoolOptions {
     @Option(
             names = "--on-failure",
             paramLabel = OnFailureText.VALUES,
-            description = OnFailureText.HELP + " Default: drain for TCP, otherwise reset.")
+            description = OnFailureText.HELP)
     private Optional<String> onFailure = Optional.empty();
 
     @Option(
@@ -73,7 +73,7 @@ final class ServicePoolOptions {
         pool.setMonitor(monitor.applyTo(pool.getMonitor()));
         expectedHealthy.ifPresent(pool::setExpectedHealthy);
         forwarding.ifPresent(text -> pool.setForwarding(EnumNames.parse(Forwarding.values(), text, "--forwarding")));
-        onFailure.ifPresent(text -> pool.setOnFailure(EnumNames.parse(OnFailure.values(), text, "--on-failure")));
+        onFailure.map(OnFailureText::parse).ifPresent(pool::setOnFailure);
         checkPorts.ifPresent(on -> pool.getServiceBuilder().setCheckPorts(on));
         balance.applyTo(pool);
         primary.applyTo(pool);

@@ -1,5 +1,6 @@
 package io.quorumlb.service;
 
+import io.quorumlb.proto.v1.PoolOrBuilder;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -277,10 +278,10 @@ public record ServiceTemplate(
         if (pool.getForwarding() == Forwarding.FORWARDING_UNSPECIFIED) {
             expanded.setForwarding(Forwarding.FORWARDING_SOURCE_NAT);
         }
-        OnFailure onFailure =
-                pool.getOnFailure() == OnFailure.ON_FAILURE_UNSPECIFIED ? defaultOnFailure() : pool.getOnFailure();
-        // Every release accepts the unset field, which means reset.
-        expanded.setOnFailure(onFailure == OnFailure.ON_FAILURE_RESET ? OnFailure.ON_FAILURE_UNSPECIFIED : onFailure);
+        // An existing pool would keep its own value. That is right only for UDP, on which it has no effect.
+        if (pool.getOnFailure() == OnFailure.ON_FAILURE_UNSPECIFIED && !protocols.equals(List.of(Protocol.PROTOCOL_UDP))) {
+            expanded.setOnFailure(defaultOnFailure(pool));
+        }
         if (pool.hasDns() && memberFamily(vip).equals(Optional.of(IpFamily.IPV6))) {
             expanded.getDnsBuilder().setIpv6(true);
         }
@@ -288,10 +289,8 @@ public record ServiceTemplate(
     }
 
     /** Returns the effect of a failed health check if the pool sets none. */
-    public OnFailure defaultOnFailure() {
-        return protocols.contains(Protocol.PROTOCOL_TCP) && !pool.getSinglePrimary()
-                ? OnFailure.ON_FAILURE_DRAIN
-                : OnFailure.ON_FAILURE_RESET;
+    public static OnFailure defaultOnFailure(PoolOrBuilder pool) {
+        return pool.getSinglePrimary() ? OnFailure.ON_FAILURE_RESET : OnFailure.ON_FAILURE_DRAIN;
     }
 
     /** Returns the given type, or the one that the other settings imply, or TCP; empty if TCP would be a guess. */

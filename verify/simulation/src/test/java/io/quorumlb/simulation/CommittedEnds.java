@@ -168,10 +168,10 @@ final class CommittedEnds {
         boolean misdirected = failedCheckSuffices
                 && pool.probesVips()
                 && world.timeline.between(OfHost.MAC_CHANGED.of(host), from, at);
-        // The silence must have begun as much earlier as the pool's host timeout exceeds the default.
+        // The silence must have begun as much earlier as the pool's host timeout exceeds the short one.
         long extra = failedCheckSuffices
                 ? 0
-                : pool.hostTimeout().minus(PoolTimeout.HOST_DEFAULT).toNanos();
+                : pool.effectiveHostTimeout().minus(SimTopology.SHORT_HOST_TIMEOUT).toNanos();
         return misdirected
                 || world.voters().stream()
                                 .filter(node -> world.timeline.between(

@@ -51,6 +51,7 @@ final class SimTopology {
     static final String SPARE_POOL = "spare";
     static final List<Integer> SPARE_HOSTS = List.of(7, 8);
     static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration SHORT_HOST_TIMEOUT = Duration.ofSeconds(2);
     static final MacAddress ROUTER_MAC = MacAddress.parse("02:00:00:00:aa:01");
     static final int MEMBER_PORT = 8080;
 
@@ -323,6 +324,9 @@ final class SimTopology {
                 .withGuards(settings.guards())
                 .withMinEligible(settings.has(Trait.MIN_ELIGIBLE) ? 2 : 1)
                 .withOnFailure(settings.has(Trait.DRAIN_ON_FAILURE) ? OnFailure.DRAIN : OnFailure.RESET)
+                .withHostTimeout(Optional.of(SHORT_HOST_TIMEOUT)
+                        // Nodes of the previous level cannot store it.
+                        .filter(_ -> !settings.has(Trait.LONG_HOST_TIMEOUT) && !settings.has(Trait.OLD_NODES)))
                 .withForwarding(plan.modes().getFirst());
     }
 

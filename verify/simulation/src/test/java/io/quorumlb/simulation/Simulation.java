@@ -208,10 +208,6 @@ final class Simulation {
             new PrimaryChecks(world).watch();
             new PinnedClients(world).start();
         }
-        if (has(Trait.LONG_HOST_TIMEOUT)) {
-            world.operators.commitAll(List.of(
-                    new Command.UpdatePool(SimTopology.POOL, PoolFields.HOST_TIMEOUT.to(Duration.ofSeconds(30)))));
-        }
         ApiClients api = world.api();
         if (has(Trait.API_READS)) {
             world.every(

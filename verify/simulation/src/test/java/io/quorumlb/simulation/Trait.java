@@ -41,7 +41,7 @@ enum Trait {
     LEAST_CONNECTIONS(15),
     AFFINITY(12),
     DRAIN_ON_FAILURE(40),
-    /** A host may be silent for 30 s. */
+    /** The product's host timeout, which outlasts most drawn faults. */
     LONG_HOST_TIMEOUT(0),
     TABLE_V1(15),
     PACKET_MARK(30),

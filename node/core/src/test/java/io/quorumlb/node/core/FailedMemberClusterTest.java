@@ -38,7 +38,12 @@ class FailedMemberClusterTest {
     void configure() {
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.ON_FAILURE.to(OnFailure.DRAIN)));
+        setHostTimeout(Optional.of(Duration.ofSeconds(2)));
         cluster.until(() -> keeps(BE1), LONG);
+    }
+
+    private void setHostTimeout(Optional<Duration> timeout) {
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.HOST_TIMEOUT.to(timeout)));
     }
 
     private boolean keeps(int member) {
@@ -73,10 +78,10 @@ class FailedMemberClusterTest {
     }
 
     @Test
-    void frozenHostKeepsItsConnectionsForThePoolsHostTimeout() {
-        cluster.log.operator(new Command.UpdatePool("web", PoolFields.HOST_TIMEOUT.to(Duration.ofSeconds(10))));
+    void frozenHostKeepsItsConnectionsForThirtySecondsByDefault() {
+        setHostTimeout(Optional.empty());
         cluster.silent(BE1, true);
-        cluster.run(Duration.ofSeconds(10));
+        cluster.run(Duration.ofSeconds(30));
         assertTrue(cluster.verified(WITHOUT_BE1, N2) && keeps(BE1));
 
         cluster.until(() -> !keeps(BE1), LONG);

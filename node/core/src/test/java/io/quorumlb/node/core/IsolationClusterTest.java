@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import java.util.Optional;
 import static io.quorumlb.node.core.ClusterFixture.BE1;
 import static io.quorumlb.node.core.ClusterFixture.WEB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -26,6 +27,7 @@ class IsolationClusterTest {
     @BeforeEach
     void configure() {
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.HOST_TIMEOUT.to(Optional.of(Duration.ofSeconds(2)))));
         connectNodes();
         cluster.run(DETECTION);
     }

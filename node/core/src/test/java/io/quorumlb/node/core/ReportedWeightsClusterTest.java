@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.consensus.model.PoolTimeout;
 import static io.quorumlb.node.core.ClusterFixture.BE1;
 import static io.quorumlb.node.core.ClusterFixture.N1;
 import static io.quorumlb.node.core.ClusterFixture.N2;
@@ -165,7 +166,7 @@ class ReportedWeightsClusterTest {
         cluster.run(LONG);
         assertTrue(current().keepsConnections(BE1));
         cluster.silent(BE1, true);
-        cluster.until(() -> !current().keepsConnections(BE1), LONG);
+        cluster.until(() -> !current().keepsConnections(BE1), LONG.plus(PoolTimeout.HOST_DEFAULT));
     }
 
     @Test

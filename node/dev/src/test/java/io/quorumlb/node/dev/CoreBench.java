@@ -203,7 +203,7 @@ public final class CoreBench {
                     .formatted(INTERVAL_MILLIS, Math.min(5000, INTERVAL_MILLIS / 2));
             String json = "{pool: {name: 'p%d', slots: 256, monitor: %s%s}}"
                     .formatted(pool, monitor, SOURCE_NAT ? ", forwarding: 'FORWARDING_SOURCE_NAT'" : "");
-            edits.add(Commands.of(parse(CreatePoolRequest.newBuilder(), json).build()));
+            edits.add(Commands.of(parse(CreatePoolRequest.newBuilder(), json).build(), ClusterState.empty()));
         }
         for (int member = 0; member < members; member++) {
             int host = member % HOSTS;

@@ -71,7 +71,7 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
                 request.getPool().getMonitor(),
                 request.getPool().getName(),
                 ClusterState.empty().model());
-        Command.CreatePool command = Commands.of(request);
+        Command.CreatePool command = Commands.of(request, watch.current().cluster());
         if (command.pool().follow().isEmpty()
                 && command.pool().dns().isEmpty()
                 && !command.pool().singlePrimary()

@@ -175,8 +175,6 @@ public final class FieldChanges {
                 Optional.of(millis(pool.getTcpIdleTimeoutMillis(), PoolTimeout.TCP_IDLE_DEFAULT));
             case Pool.LEASE_MILLIS_FIELD_NUMBER ->
                 Optional.of(millis(pool.getLeaseMillis(), PoolTimeout.LEASE_DEFAULT));
-            case Pool.HOST_TIMEOUT_MILLIS_FIELD_NUMBER ->
-                Optional.of(millis(pool.getHostTimeoutMillis(), PoolTimeout.HOST_DEFAULT));
             case Pool.PATH_CHECKS_FIELD_NUMBER ->
                 Optional.of(Boolean.toString(!pool.hasPathChecks() || pool.getPathChecks()));
             case Pool.UDP_IDLE_TIMEOUT_MILLIS_FIELD_NUMBER ->

@@ -1,5 +1,6 @@
 package io.quorumlb.node.api;
 
+import io.quorumlb.consensus.machine.state.ClusterState;
 import static io.quorumlb.node.api.StandaloneNode.N2;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -168,7 +169,7 @@ class PeerFanOutTest {
     void observationsAreCollectedAndSilentNodesAreNamed() throws InterruptedException {
         for (Command command : List.of(
                 Commands.of(SampleRequests.SEGMENT),
-                Commands.of(SampleRequests.POOL),
+                Commands.of(SampleRequests.POOL, ClusterState.empty()),
                 Commands.of(SampleRequests.member("be1", "10.20.0.2:8080")))) {
             var _ = node.commit(command);
         }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.api;
 
+import io.quorumlb.proto.v1.OnFailure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -77,7 +78,9 @@ class WriteWarningsTest {
         warnings(
                 "Apply",
                 "site {prefix_lists {name: 'a' prefixes: '192.0.2.0/24'} prefix_lists {name: 'b' prefixes: '192.0.2.7/32'}}");
-        Site plain = cluster.exported();
+        Site.Builder resetting = cluster.exported().toBuilder();
+        resetting.getPoolsBuilder(0).setOnFailure(OnFailure.ON_FAILURE_RESET);
+        Site plain = resetting.build();
         var _ = cluster.apply(with(
                         "min_eligible: 2 on_failure: ON_FAILURE_DRAIN guards {moved_max_percent: 55 mass_failure_percent: 20 panic_percent: 10}",
                         "allow_list: 'a' deny_list: 'b' max_new_connections_per_second: 9 hash: HASH_FIELDS_SOURCE_ADDRESS")

@@ -1,5 +1,6 @@
 package io.quorumlb.client.manifest;
 
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.SegmentChoice;
@@ -37,7 +38,12 @@ public final class MinimalManifest {
      * @param segments all segments of the cluster, also those that a selector has kept out of the export
      */
     public MinimalManifest(Site export, List<Segment> segments) {
-        Site.Builder site = ObjectDefaults.remove(export).toBuilder().clearRevision();
+        Site.Builder explicit = export.toBuilder();
+        // A node of the previous release omits this value, which is not the default.
+        explicit.getPoolsBuilderList().stream()
+                .filter(pool -> pool.getOnFailureValue() == 0)
+                .forEach(pool -> pool.setOnFailure(OnFailure.ON_FAILURE_RESET));
+        Site.Builder site = ObjectDefaults.remove(explicit.build()).toBuilder().clearRevision();
         for (Pool.Builder pool : site.getPoolsBuilderList()) {
             if (pool.hasMonitor()) {
                 pool.setMonitor(masked(pool.getMonitor()));

@@ -1,5 +1,6 @@
 package io.quorumlb.client.manifest;
 
+import io.quorumlb.service.ServiceTemplate;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.quorumlb.proto.v1.Affinity;
@@ -96,7 +97,7 @@ final class ObjectDefaults {
 
     private static Message of(Message message) {
         return switch (message) {
-            case Pool _ -> POOL;
+            case Pool pool -> POOL.toBuilder().setOnFailure(ServiceTemplate.defaultOnFailure(pool)).build();
             case HealthMonitor monitor -> of(monitor);
             case PoolGuards _ -> GUARDS;
             case DnsSource _ -> DNS;

@@ -115,8 +115,6 @@ final class ServiceFolding {
         } else if (given.getForwardingValue() == 0) {
             pool.setForwarding(Forwarding.FORWARDING_NAT);
         }
-        OnFailure onFailure = given.getOnFailureValue() == 0 ? OnFailure.ON_FAILURE_RESET : given.getOnFailure();
-        pool.setOnFailure(onFailure == bare.defaultOnFailure() ? OnFailure.ON_FAILURE_UNSPECIFIED : onFailure);
         if (given.getDns().getIpv6() && bare.listener().getVip().contains(":")) {
             pool.getDnsBuilder().clearIpv6();
         }

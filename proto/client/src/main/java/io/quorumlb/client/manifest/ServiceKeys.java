@@ -71,7 +71,7 @@ final class ServiceKeys {
             Map.entry("quorumlb.v1.Pool.forwarding", "The forwarding mode. Default: source-nat."),
             Map.entry(
                     "quorumlb.v1.Pool.on_failure",
-                    "What a failed health check does to established connections. Default: drain for TCP, otherwise reset."),
+                    "What a failed health check does to established connections. Default: drain; reset for a single primary."),
             Map.entry(
                     "quorumlb.v1.Pool.monitor",
                     "The health check. Its type defaults to udp with a payload, dns with dnsName, http with any HTTP key, and"

@@ -1,5 +1,6 @@
 package io.quorumlb.client.manifest;
 
+import io.quorumlb.proto.v1.OnFailure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -344,6 +345,7 @@ class MinimalManifestTest {
             Site site = Site.newBuilder()
                     .addPools(Pool.newBuilder()
                             .setName(text)
+                            .setOnFailure(OnFailure.ON_FAILURE_RESET)
                             .putLabels(value, text)
                             .setMonitor(HealthMonitor.newBuilder()
                                     .setExpectBody(text)

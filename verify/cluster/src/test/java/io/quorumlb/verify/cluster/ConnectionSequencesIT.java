@@ -33,6 +33,7 @@ final class ConnectionSequencesIT {
     private static final Set<String> ALL = Set.of("be1", "be2", "be3");
     private static final Set<String> WITHOUT_BE1 = Set.of("be2", "be3");
     private static final Set<String> SPARE = Set.of("be4");
+    private static final String RESET_ON_FAILURE = ", onFailure: ON_FAILURE_RESET";
     private static final String DRAIN_ON_FAILURE = ", onFailure: ON_FAILURE_DRAIN";
 
     /** Longer than Linux keeps an unanswered conntrack entry by default. */
@@ -47,7 +48,7 @@ final class ConnectionSequencesIT {
 
     @BeforeAll
     void openIdleConnections(Lab lab) {
-        idle = new SequenceServices(lab, 1, "");
+        idle = new SequenceServices(lab, 1, RESET_ON_FAILURE);
         drainBetweenTwoGroups(idle);
         idleSince = PollTimer.start();
     }
@@ -61,7 +62,7 @@ final class ConnectionSequencesIT {
 
     @Test
     void controllersPauseAfterADrain(Lab lab) {
-        try (var services = new SequenceServices(lab, 0, "")) {
+        try (var services = new SequenceServices(lab, 0, RESET_ON_FAILURE)) {
             drainBetweenTwoGroups(services);
             String leader = lab.leader();
             for (String node : List.of(Lab.others(leader).getLast(), leader)) {
@@ -76,7 +77,7 @@ final class ConnectionSequencesIT {
 
     @Test
     void nodeReturnsFromMaintenanceAfterADrain(Lab lab) {
-        try (var services = new SequenceServices(lab, 0, "")) {
+        try (var services = new SequenceServices(lab, 0, RESET_ON_FAILURE)) {
             services.hold();
             lbctl(lab, "node maintenance on n3");
             try {
@@ -94,7 +95,7 @@ final class ConnectionSequencesIT {
 
     @Test
     void allSwitchesRestartInTurnUnderIdleConnections(Lab lab) {
-        try (var services = new SequenceServices(lab, 0, "")) {
+        try (var services = new SequenceServices(lab, 0, RESET_ON_FAILURE)) {
             drainBetweenTwoGroups(services);
             for (String node : Lab.NODES) {
                 LabScript.run("chaos/restart-ovs", node);
@@ -108,7 +109,7 @@ final class ConnectionSequencesIT {
 
     @Test
     void leaderDiesAfterADrainAndReturns(Lab lab) {
-        try (var services = new SequenceServices(lab, 0, "")) {
+        try (var services = new SequenceServices(lab, 0, RESET_ON_FAILURE)) {
             drainBetweenTwoGroups(services);
             String leader = lab.leader();
             lab.container(leader).stop(0);
@@ -124,7 +125,7 @@ final class ConnectionSequencesIT {
 
     @Test
     void unpluggedNodeMissesAChangeAndItsConnections(Lab lab) {
-        try (var services = new SequenceServices(lab, 0, "")) {
+        try (var services = new SequenceServices(lab, 0, RESET_ON_FAILURE)) {
             services.hold();
             var unplugged = CompletableFuture.runAsync(
                     () -> LabScript.run("chaos/unplug-node", "n2", "30"),
@@ -151,7 +152,7 @@ final class ConnectionSequencesIT {
 
     @Test
     void longRampFollowsADrain(Lab lab) {
-        try (var services = new SequenceServices(lab, 0, "")) {
+        try (var services = new SequenceServices(lab, 0, RESET_ON_FAILURE)) {
             drainBetweenTwoGroups(services);
             services.each("member drain $S/be2");
             services.each("member enable $S/be2 --ramp 40s --steps 80 --wait committed");
@@ -201,7 +202,7 @@ final class ConnectionSequencesIT {
     @Test
     void slotCountHashAndSlotFunctionChange(Lab lab) {
         boolean dpHash = NodeApi.slotFunction().name().endsWith("DP_HASH");
-        try (var services = new SequenceServices(lab, 0, "")) {
+        try (var services = new SequenceServices(lab, 0, RESET_ON_FAILURE)) {
             services.hold();
             services.each("pool upgrade $S --slots 256");
             services.hold();
@@ -217,7 +218,7 @@ final class ConnectionSequencesIT {
 
     @Test
     void clientWithAffinityStaysOnItsDrainedMemberThroughASwitchRestart(Lab lab) {
-        try (var services = new SequenceServices(lab, 0, "")) {
+        try (var services = new SequenceServices(lab, 0, RESET_ON_FAILURE)) {
             services.each("pool set $S --affinity-timeout 10m");
             lab.awaitConverged(Lab.ALL);
             Set<String> members = services.hold();

@@ -49,7 +49,7 @@ final class SequenceServices implements AutoCloseable {
         var listeners = new StringBuilder("listeners:\n");
         for (Service service : services) {
             for (String pool : List.of(service.name, service.name + "-spare")) {
-                pools.append(("- {name: %s, forwarding: %s, guards: {flapLimit: 0}%s, monitor: {%s,"
+                pools.append(("- {name: %s, forwarding: %s, hostTimeout: 3s, guards: {flapLimit: 0}%s, monitor: {%s,"
                                 + " intervalMillis: 1000, timeoutMillis: 500, rise: 2, fall: 3}}\n")
                         .formatted(pool, service.forwarding, poolFields, MONITORS.get(set)));
             }

@@ -44,7 +44,7 @@ final class ProbeEvidence {
         this.monitor = pool.monitor();
         this.end = end;
         this.before = before;
-        this.counted = before.counted(end, monitor, pool.hostTimeout());
+        this.counted = before.counted(end, monitor, pool.effectiveHostTimeout());
     }
 
     /** Returns the member's state after the result. */

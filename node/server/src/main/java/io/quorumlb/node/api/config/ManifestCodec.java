@@ -129,6 +129,7 @@ public final class ManifestCodec {
                     .filter(stored -> stored.hasService())
                     .ifPresent(stored -> cleared.setService(stored.getService()));
         }
+        RequestDefaults.fillOnFailure(cleared, state.cluster());
         if (message.getSlots() == 0) {
             cleared.setSlots(slots.getOrDefault(message.getName(), RequestDefaults.SLOTS));
         }
@@ -211,7 +212,7 @@ public final class ManifestCodec {
     static io.quorumlb.proto.v1.Site toWire(Manifest site) {
         var message = io.quorumlb.proto.v1.Site.newBuilder();
         site.segments().forEach(segment -> message.addSegments(ModelCodec.toWire(segment)));
-        site.pools().forEach(pool -> message.addPools(ModelCodec.toWire(pool)));
+        site.pools().forEach(pool -> message.addPools(ModelCodec.toResponse(pool)));
         site.members()
                 .forEach(desired ->
                         message.addMembers(ModelCodec.toWire(desired.member(), desired.pool(), desired.segment())));

@@ -57,7 +57,7 @@ record StoredService(ClusterState cluster, Pool pool, List<Listener> listeners) 
     }
 
     private Site with(List<Member> members) {
-        Site.Builder site = Site.newBuilder().addPools(ModelCodec.toWire(pool)).addAllListeners(listeners);
+        Site.Builder site = Site.newBuilder().addPools(ModelCodec.toResponse(pool)).addAllListeners(listeners);
         members.stream()
                 .filter(member -> member.discovery().isEmpty() && pool.follow().isEmpty())
                 .sorted(Comparator.comparing(Member::name))
@@ -94,9 +94,6 @@ record StoredService(ClusterState cluster, Pool pool, List<Listener> listeners) 
         // A service has other defaults than a pool.
         if (settings.getForwardingValue() == 0) {
             settings.setForwarding(io.quorumlb.proto.v1.Forwarding.FORWARDING_NAT);
-        }
-        if (settings.getOnFailureValue() == 0) {
-            settings.setOnFailure(io.quorumlb.proto.v1.OnFailure.ON_FAILURE_RESET);
         }
         var config = ServiceConfig.newBuilder()
                 .setName(name)

@@ -51,7 +51,7 @@ final class WatchCodec {
             case ClusterChange.PoolChanged(var kind, var pool) ->
                 event.setPool(PoolEvent.newBuilder()
                         .setKind(KIND.toWire(kind))
-                        .setPool(ProbeSecrets.masked(ModelCodec.toWire(pool))));
+                        .setPool(ProbeSecrets.masked(ModelCodec.toResponse(pool))));
             case ClusterChange.MemberChanged(var kind, var member, String pool, String segment) ->
                 event.setMember(MemberEvent.newBuilder()
                         .setKind(KIND.toWire(kind))

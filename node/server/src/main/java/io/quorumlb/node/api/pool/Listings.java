@@ -60,7 +60,7 @@ public final class Listings {
         return ListPoolsResponse.newBuilder()
                 .setRevision(state.cluster().revision())
                 .setNextPageToken(page.next())
-                .addAllPools(page.objects().stream().map(ModelCodec::toWire).toList())
+                .addAllPools(page.objects().stream().map(ModelCodec::toResponse).toList())
                 .addAllHandovers(RunningHandovers.of(state.cluster(), page.objects()))
                 .addAllDiscoveryProblems(DiscoveryCodec.problems(state.cluster(), page.objects()))
                 .build();

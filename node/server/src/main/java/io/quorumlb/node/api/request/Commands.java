@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.request;
 
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.model.Guard;
@@ -75,12 +76,13 @@ public final class Commands {
         return new Command.DeleteSegment(requireName("name", request.getName()));
     }
 
-    public static Command.CreatePool of(CreatePoolRequest request) {
+    public static Command.CreatePool of(CreatePoolRequest request, ClusterState cluster) {
         requirePresent("pool", request.hasPool());
         var message = request.getPool().toBuilder().clearId().clearRevision().clearOverride();
         if (message.getAlgorithm() == HashAlgorithm.HASH_ALGORITHM_UNSPECIFIED) {
             message.setAlgorithm(WireEnums.HASH_ALGORITHM.toWire(ALGORITHM_DEFAULT));
         }
+        RequestDefaults.fillOnFailure(message, cluster);
         return new Command.CreatePool(
                 validated("pool", () -> ModelCodec.fromWire(RequestDefaults.fill(message.build()))));
     }

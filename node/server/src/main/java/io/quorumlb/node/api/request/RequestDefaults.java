@@ -1,5 +1,9 @@
 package io.quorumlb.node.api.request;
 
+import io.quorumlb.proto.v1.OnFailure;
+import io.quorumlb.feature.Feature;
+import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.MonitorType;
@@ -27,6 +31,21 @@ public final class RequestDefaults {
                 .setSlots(orElse(pool.getSlots(), SLOTS))
                 .setMonitor(fill(pool.getMonitor()))
                 .build();
+    }
+
+    /**
+     * Sets {@code on_failure} if the request names none. An existing pool keeps its own, because a stored
+     * {@code reset} may be an operator's choice that their exported manifest omits.
+     */
+    public static void fillOnFailure(Pool.Builder pool, ClusterState cluster) {
+        if (pool.getOnFailure() != OnFailure.ON_FAILURE_UNSPECIFIED) {
+            return;
+        }
+        boolean drains = !pool.getSinglePrimary() && cluster.supports(Feature.CONNECTION_RETENTION);
+        pool.setOnFailure(cluster.model()
+                .pool(pool.getName())
+                .map(stored -> WireEnums.ON_FAILURE.toWire(stored.onFailure()))
+                .orElse(drains ? OnFailure.ON_FAILURE_DRAIN : OnFailure.ON_FAILURE_RESET));
     }
 
     /** Returns the monitor with its defaults; the default timeout never exceeds the interval. */
