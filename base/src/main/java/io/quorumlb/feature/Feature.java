@@ -142,6 +142,8 @@ public enum Feature {
 
     /** A pool stores a host timeout of 2 s, which differs from the default. */
     EXPLICIT_HOST_TIMEOUT(7),
+    /** A node checks its paths when a peer requests that for a planned move. */
+    FRESH_PATH_CHECKS(7),
     /** A member may not be a cluster port of a node, and a tenant's VIP must lie in a segment or a VIP prefix. */
     ADDRESS_CONFINEMENT(7);
 

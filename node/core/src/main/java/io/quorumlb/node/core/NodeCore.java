@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
@@ -206,6 +207,7 @@ public final class NodeCore {
             case NodeEvent.StateDigestComputed(var digest) -> CommittedStateCheck.onDigestComputed(step, digest);
             case NodeEvent.NameResolved resolved -> DnsDiscovery.onResolved(step, resolved);
             case NodeEvent.PeerPathProbed(var node, boolean responded) -> onPeerPathProbed(step, node, responded);
+            case NodeEvent.PathChecksRequested(long id, var pools) -> FreshChecks.request(step, id, pools);
             case NodeEvent.PathsChecked(var results) -> PathResults.onChecked(step, results);
             case NodeEvent.EchoesFinished round -> EchoRounds.onFinished(step, round);
             case NodeEvent.AttachmentsChanged(var segments) ->

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core;
 
+import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.node.core.balance.LoadBalancing;
 import io.quorumlb.node.core.departure.DrainWatch;
 import io.quorumlb.node.core.departure.PlannedStop;
@@ -73,6 +74,7 @@ enum StepPhase {
             Task.onForwarder("neighbour resolution", NeighbourResolution::tick),
             Task.onForwarder("link checks", LinkFaults::tick),
             new Task("probe scheduling", ProbeScheduler::tick),
+            new Task("fresh path checks", FreshChecks::tick),
             Task.onForwarder("path checks", PathScheduler::tick),
             Task.onForwarder("echo rounds", EchoRounds::tick)),
 

@@ -1,5 +1,8 @@
 package io.quorumlb.node.api;
 
+import io.quorumlb.consensus.machine.command.Origin;
+import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
+import io.quorumlb.node.api.cluster.MoveGate;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.command.AuditChange;
 import io.quorumlb.consensus.machine.command.Command;
@@ -34,12 +37,13 @@ record NodeRpcs(
         JoinOffers offers,
         MaintenanceHandler maintenance,
         LeadershipTransferHandler leadershipTransfer,
-        ServeAloneHandler serveAlone) {
+        ServeAloneHandler serveAlone,
+        MoveGate gate) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRpcs.class);
 
     void register() {
-        var removals = new RemovalHandler(watch, writes, rpcs::now);
-        var moves = new VipMoveHandler(watch, rpcs::now);
+        var removals = new RemovalHandler(watch, writes, gate, rpcs::now);
+        var moves = new VipMoveHandler(watch, gate, rpcs::now);
         rpcs.read(ControlServiceGrpc.getListNodesMethod(), _ -> MembershipHandler.list(watch.current()));
         rpcs.write(ControlServiceGrpc.getAddNodeMethod(), request -> MembershipHandler.of(request, rpcs.applied()));
         rpcs.write(
@@ -70,7 +74,7 @@ record NodeRpcs(
                     .setPort(offers.port())
                     .build();
         });
-        rpcs.plan(ControlServiceGrpc.getSetNodeMaintenanceMethod(), maintenance::set);
+        rpcs.plan(ControlServiceGrpc.getSetNodeMaintenanceMethod(), this::setMaintenance);
         rpcs.unary(ControlServiceGrpc.getGetNodeMaintenanceMethod(), maintenance::get);
         rpcs.unary(ControlServiceGrpc.getTransferLeadershipMethod(), this::transferLeadership);
         rpcs.dryRun(ControlServiceGrpc.getTransferLeadershipMethod(), leadershipTransfer::dryRun);
@@ -81,6 +85,18 @@ record NodeRpcs(
                 request -> VipListing.list(watch.current(), request, rpcs.now()));
         rpcs.planOrDryRun(ControlServiceGrpc.getMoveVipMethod(), (request, _) -> moves.move(request));
         rpcs.planOrDryRun(ControlServiceGrpc.getRebalanceVipsMethod(), (_, _) -> moves.rebalance());
+    }
+
+    private WritePlan setMaintenance(SetNodeMaintenanceRequest request, Origin origin) throws InterruptedException {
+        WritePlan plan = maintenance.set(request, origin);
+        if (!request.getForce()
+                && plan.command() instanceof Command.SetMaintenance set
+                && request.getMaintenance()) {
+            gate.requireSuccessors("node", set.node());
+            // The guards see what the checks have found.
+            return maintenance.set(request, origin);
+        }
+        return plan;
     }
 
     private TransferLeadershipResponse transferLeadership(TransferLeadershipRequest request)

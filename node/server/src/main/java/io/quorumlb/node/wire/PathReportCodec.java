@@ -1,5 +1,6 @@
 package io.quorumlb.node.wire;
 
+import io.quorumlb.proto.v1.PathCheckRequest;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.report.state.PathReport;
 import io.quorumlb.proto.v1.BlockedPath;
@@ -26,6 +27,8 @@ final class PathReportCodec {
                         .setRejected(blocked.rejected())
                         .setOnlySource(blocked.only())));
         message.addAllPassedPathIds(report.passed());
+        report.fresh().requested().forEach((id, pools) -> message.addPathCheckRequests(PathCheckRequest.newBuilder().setId(id).addAllPoolIds(pools)));
+        message.addAllCompletedPathCheckRequests(report.fresh().completed());
         report.links().forEach((name, link) -> {
             var quality =
                     LinkQuality.newBuilder().setLink(name).setMtu(link.mtu()).setSuspects(link.suspects());
@@ -55,7 +58,10 @@ final class PathReportCodec {
         message.getPassedPathIdsList().forEach(id -> passed.add(count("report.passed_path_ids", id)));
         SortedMap<String, PathReport.Link> links = new TreeMap<>();
         message.getLinkQualitiesList().forEach(link -> links.put(link.getLink(), fromWire(link)));
-        return new PathReport(blocked, passed, links);
+        SortedMap<Long, SortedSet<Integer>> requested = new TreeMap<>();
+        message.getPathCheckRequestsList().forEach(request -> requested.put(request.getId(), new TreeSet<>(request.getPoolIdsList())));
+        var fresh = new PathReport.FreshChecks(requested, new TreeSet<>(message.getCompletedPathCheckRequestsList()));
+        return new PathReport(blocked, passed, links, fresh);
     }
 
     private static PathReport.Link fromWire(LinkQuality message) {

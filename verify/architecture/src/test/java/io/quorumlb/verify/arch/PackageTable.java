@@ -230,7 +230,7 @@ final class PackageTable {
         coreLogic("ranking", "network");
         coreLogic("gateway", "ranking", "proposal", "network");
         coreLogic("forwarding", "ranking", "network");
-        coreLogic("vip", "ranking", "proposal", "forwarding", "gateway", "network");
+        coreLogic("vip", "ranking", "proposal", "forwarding", "gateway", "network", "path");
         coreLogic("takeover", "ranking", "forwarding", "gateway", "network");
         coreLogic("path", "ranking", "network");
         coreLogic("report", "ranking", "forwarding", "gateway", "network", "path");
@@ -255,7 +255,7 @@ final class PackageTable {
                 "vip");
         coreLogic("query", "vip", "ranking", "webhook", "forwarding", "gateway", "leader", "network", "report");
         coreLogic("sourcenat", "ranking", "forwarding", "gateway", "query");
-        coreLogic("departure", "ranking", "health", "leader", "query", "report", "sourcenat", "vip");
+        coreLogic("departure", "ranking", "health", "leader", "path", "query", "report", "sourcenat", "vip");
         coreLogic("balance", "proposal", "forwarding", "leader", "report", "sourcenat");
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 

@@ -1,5 +1,8 @@
 package io.quorumlb.node.core.departure;
 
+import java.util.TreeSet;
+import io.quorumlb.node.core.path.FreshResults;
+import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.departure.state.StopState;
 import io.quorumlb.node.core.health.ServiceReadiness;
@@ -24,7 +27,11 @@ public final class PlannedStop {
 
     public static void onRequested(StepContext step) {
         if (step.service().stop().isEmpty()) {
-            ServiceReadiness.recordStop(step, new StopState(step.now.plus(LIMIT), step.now, false));
+            long checkId = FreshChecks.id(step.settings().self(), step.now);
+            if (!step.settings().isWitness() && FreshChecks.apply(step.log().cluster(), new TreeSet<>())) {
+                FreshChecks.request(step, checkId, new TreeSet<>());
+            }
+            ServiceReadiness.recordStop(step, new StopState(step.now.plus(LIMIT), step.now, checkId, false));
             LeaderStepDown.allowTransferNow(step);
             step.logEvent(Severity.INFO, "stop-requested", "handing over traffic and leadership before the exit");
             step.markDirty();
@@ -50,7 +57,7 @@ public final class PlannedStop {
         if (!step.service().wantsOut().equals(StopState.REASON)
                 && state.cluster().nodes().maintenance(self).isEmpty()) {
             objection = new DepartureGuards(state, self, step.now).objection(DepartureGuards.Kind.STOP);
-            if (objection.isEmpty() && step.log().caughtUp()) {
+            if (objection.isEmpty() && step.log().caughtUp() && !awaitsPathChecks(step, stop)) {
                 ServiceReadiness.leaveForStop(step);
             }
         }
@@ -60,7 +67,7 @@ public final class PlannedStop {
                 && duties.leadership().isEmpty();
         boolean frozen = step.log().frozen(step.now);
         boolean finished = departure.isOver() || last || frozen || step.now.reached(stop.deadline());
-        ServiceReadiness.recordStop(step, new StopState(stop.deadline(), step.now.plus(PERIOD), finished));
+        ServiceReadiness.recordStop(step, new StopState(stop.deadline(), step.now.plus(PERIOD), stop.checkId(), finished));
         if (finished) {
             String reason = last ? "no other node can take its traffic" : objection.orElse(departure.detail());
             logEnd(
@@ -68,6 +75,16 @@ public final class PlannedStop {
                     Optional.of(frozen ? "the cluster has no quorum" : reason)
                             .filter(_ -> departure.phase() != Departure.Phase.DONE));
         }
+    }
+
+    /** A stop happens anyway, so it waits only while its request lasts. The ranking has confirmed a ban by then. */
+    private static boolean awaitsPathChecks(StepContext step, StopState stop) {
+        if (!step.paths().fresh().requests().containsKey(stop.checkId())) {
+            return false;
+        }
+        var results = new FreshResults(step.state(), stop.checkId(), new TreeSet<>(), step.now);
+        return !results.isSettled()
+                || results.objectionToDeparture(step.settings().self()).isPresent();
     }
 
     private static void logEnd(StepContext step, Optional<String> problem) {

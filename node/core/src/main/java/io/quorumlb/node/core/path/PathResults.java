@@ -64,6 +64,7 @@ public final class PathResults {
     /** Returns true if the results only repeat earlier passes. */
     public static boolean changeNothing(NodeState state, List<PathCheck.Result> results) {
         return !PathHistory.NOTEWORTHY.anyIn(state.paths().histories())
+                && state.paths().fresh().pending().isEmpty()
                 && results.stream().allMatch(result -> result.outcome() == PathCheck.Outcome.ACCEPTED);
     }
 
@@ -96,6 +97,9 @@ public final class PathResults {
         }
         store(step, id, after);
         scheduleNext(step, id, after);
+        if (after.failure().isEmpty() && after.route() == 0) {
+            FreshChecks.complete(step, id);
+        }
     }
 
     /** Returns false if something other than the member's firewall can explain a failure. */

@@ -219,7 +219,8 @@ public final class PathScheduler {
         List<Route> routes = new ArrayList<>();
         for (int id : ids) {
             if (PathRoutes.isChecked(state, id)) {
-                PathRoutes.route(state, verified, macs, id, step.now).ifPresent(routes::add);
+                PathRoutes.route(state, verified, macs, id, step.now)
+                        .ifPresentOrElse(routes::add, () -> FreshChecks.complete(step, id));
             }
         }
         return routes;

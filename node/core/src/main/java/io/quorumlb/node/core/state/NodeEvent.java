@@ -224,6 +224,13 @@ public sealed interface NodeEvent {
     /** A previous controller process last had contact with a leader so long ago, by the wall clock. */
     record LeaderContactRead(Duration age) implements NodeEvent {}
 
+    /** An operator's move waits for fresh path checks of these pools, or of all if there are none. */
+    record PathChecksRequested(long id, SortedSet<Integer> pools) implements NodeEvent {
+        public PathChecksRequested {
+            pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
+        }
+    }
+
     /** The path checks of one request have ended. */
     record PathsChecked(List<PathCheck.Result> results) implements NodeEvent {
         public PathsChecked {

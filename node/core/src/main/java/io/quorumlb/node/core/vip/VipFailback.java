@@ -1,5 +1,9 @@
 package io.quorumlb.node.core.vip;
 
+import java.util.SortedSet;
+import java.util.TreeSet;
+import io.quorumlb.node.core.path.FreshResults;
+import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VipGroup;
@@ -22,6 +26,7 @@ import java.util.stream.Stream;
  * earlier node of its list, and a split group reunites. No such move loses a connection or leads to a less fit node.
  */
 final class VipFailback {
+    private final StepContext step;
     private final Model model;
     private final MonotonicTime now;
     private final NodeRanking ranking;
@@ -32,7 +37,13 @@ final class VipFailback {
     /** The node to which a part of each group has failed over in this check, by the group's first VIP. */
     private final SortedMap<IpAddress, NodeId> failedOverTo = new TreeMap<>();
 
+    /** The pools of the groups that wait only for fresh path checks, which no request covers. */
+    private final SortedSet<Integer> unchecked = new TreeSet<>();
+
+    private boolean usedChecks;
+
     VipFailback(StepContext step, NodeRanking ranking, VipPlan plan) {
+        this.step = step;
         this.model = step.log().cluster().model();
         this.now = step.now;
         this.ranking = ranking;
@@ -85,11 +96,44 @@ final class VipFailback {
                         && group.vips().stream()
                                 .allMatch(vip -> plan.obstacle(node, vip).isEmpty())
                         && preferences.hasConnections(group, node))
-                .findFirst();
+                .findFirst()
+                .filter(node -> node.equals(failedOverTo.get(group.vips().getFirst())) || passesFreshChecks(group, node));
         target.ifPresent(node -> group.vips().forEach(vip -> plan.move(vip, node)));
         return target.map(node -> group.preferredNodes().contains(node)
                 ? node + " is preferred"
                 : "VIPs with the same preferred nodes stay together");
+    }
+
+    private boolean passesFreshChecks(VipGroup group, NodeId node) {
+        SortedSet<Integer> pools = FreshChecks.poolsOf(step.log().cluster(), group.vips());
+        if (pools.isEmpty() || !FreshChecks.apply(step.log().cluster(), pools)) {
+            return true;
+        }
+        Optional<FreshResults> results = step.paths().fresh().requests().entrySet().stream()
+                .filter(request -> request.getValue().failback() && request.getValue().pools().containsAll(pools))
+                .findFirst()
+                .map(request -> new FreshResults(step.state(), request.getKey(), pools, now));
+        if (results.isEmpty()) {
+            unchecked.addAll(pools);
+            return false;
+        }
+        boolean passes = preferences
+                .elsewhere(group, node)
+                .flatMap(vip -> plan.owner(vip).stream())
+                .distinct()
+                .allMatch(owner -> results.get().objection(node, owner).isEmpty());
+        usedChecks |= passes;
+        return passes;
+    }
+
+    /** Withdraws the path checks that have permitted a move, and requests those that the other groups wait for. */
+    void updateCheckRequests() {
+        if (usedChecks) {
+            FreshChecks.endFailbackRequests(step);
+        }
+        if (!unchecked.isEmpty()) {
+            FreshChecks.requestForFailback(step, unchecked);
+        }
     }
 
     /** Only a split group may move to a node outside its list. */

@@ -160,7 +160,7 @@ public final class VipFailover {
     }
 
     private DecisionInputs inputs() {
-        List<Object> inputs = new ArrayList<>(List.of(step.settings(), cluster, hearsMajority));
+        List<Object> inputs = new ArrayList<>(List.of(step.settings(), cluster, hearsMajority, step.paths().fresh()));
         inputs.addAll(ranking.inputs());
         step.gateways().vipFailover().failbackDelays().values().forEach(delay -> inputs.add(delay.isOver(step.now)));
         return new DecisionInputs(inputs);
@@ -212,6 +212,7 @@ public final class VipFailover {
                 failback.move(group).ifPresent(reasons::add);
             }
         }
+        failback.updateCheckRequests();
         SortedMap<IpAddress, NodeId> owners = new TreeMap<>(renewals);
         owners.putAll(plan.moves());
         if (owners.isEmpty()) {

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Runs a node's {@link Departure} before its removal or replacement. The node is in maintenance meanwhile, so a retry resumes. */
-public record RemovalHandler(StateWatch watch, WriteExecutor writes, Supplier<MonotonicTime> clock) {
+public record RemovalHandler(StateWatch watch, WriteExecutor writes, MoveGate gate, Supplier<MonotonicTime> clock) {
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
     /**
@@ -45,6 +45,8 @@ public record RemovalHandler(StateWatch watch, WriteExecutor writes, Supplier<Mo
         }
         String by = origin.author().map(author -> author.caller().name()).orElse("");
         if (!progress(state, node).isOver()) {
+            gate.requireSuccessors("id", node);
+            state = watch.current();
             if (writes.isDryRun()) {
                 return List.of("the other nodes would first take over from " + node);
             }
@@ -97,7 +99,7 @@ public record RemovalHandler(StateWatch watch, WriteExecutor writes, Supplier<Mo
     }
 
     /** Leaves half of the caller's time for the write. */
-    private static Duration waitLimit() {
+    static Duration waitLimit() {
         return Optional.ofNullable(Context.current().getDeadline())
                 .map(deadline -> Duration.ofMillis(deadline.timeRemaining(TimeUnit.MILLISECONDS) / 2))
                 .filter(limit -> limit.compareTo(WAIT_MAX) < 0)

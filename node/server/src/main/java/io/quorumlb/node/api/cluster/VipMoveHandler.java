@@ -1,5 +1,7 @@
 package io.quorumlb.node.api.cluster;
 
+import java.util.TreeMap;
+import java.util.Map;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
@@ -33,10 +35,12 @@ public final class VipMoveHandler {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(2);
 
     private final StateWatch watch;
+    private final MoveGate gate;
     private final Supplier<MonotonicTime> clock;
 
-    public VipMoveHandler(StateWatch watch, Supplier<MonotonicTime> clock) {
+    public VipMoveHandler(StateWatch watch, MoveGate gate, Supplier<MonotonicTime> clock) {
         this.watch = watch;
+        this.gate = gate;
         this.clock = clock;
     }
 
@@ -59,13 +63,17 @@ public final class VipMoveHandler {
                             || target(state, vip, named).isPresent(),
                     READY_TIMEOUT);
         }
-        NodeState state = requireLeader();
-        IpAddress _ = Vips.ownedVip(state, request.getAddress());
-        NodeId to = target(state, vip, named).orElseThrow(() -> noTarget(state, vip, named));
+        NodeId to = gate.requireTargets(() -> {
+                    NodeState state = requireLeader();
+                    IpAddress _ = Vips.ownedVip(state, request.getAddress());
+                    return new TreeMap<>(Map.of(vip, target(state, vip, named).orElseThrow(() -> noTarget(state, vip, named))));
+                })
+                .firstEntry()
+                .getValue();
         return WritePlan.of(
                         new Command.AssignVips(List.of(VipAssignment.move(vip, to)), "moved by an operator"),
                         MoveVipResponse.newBuilder()
-                                .setMove(toWire(state.cluster(), vip, to))
+                                .setMove(toWire(watch.current().cluster(), vip, to))
                                 .build())
                 .withObjects("vip " + vip);
     }
@@ -111,10 +119,12 @@ public final class VipMoveHandler {
                 state ->
                         !state.log().isLeaderless() && skippedNodes(state, true).isEmpty(),
                 READY_TIMEOUT);
-        NodeState state = requireLeader();
-        VipPlan plan = VipPlan.of(state, clock.get());
-        plan.rebalance();
-        SortedMap<IpAddress, NodeId> moves = plan.moves();
+        SortedMap<IpAddress, NodeId> moves = gate.requireTargets(() -> {
+            VipPlan plan = VipPlan.of(requireLeader(), clock.get());
+            plan.rebalance();
+            return plan.moves();
+        });
+        NodeState state = watch.current();
         var response = RebalanceVipsResponse.newBuilder().addAllWarnings(skippedNodes(state, false));
         moves.forEach((vip, to) -> response.addMoves(toWire(state.cluster(), vip, to)));
         return WritePlan.of(Vips.command(moves, "rebalanced by an operator"), response.build())

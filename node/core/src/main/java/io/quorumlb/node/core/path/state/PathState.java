@@ -16,14 +16,14 @@ import java.util.TreeSet;
  * @param links by name
  */
 @RecordBuilder
-public record PathState(IdMap<PathHistory> histories, PathSchedule schedule, SortedMap<String, LinkQuality> links)
+public record PathState(IdMap<PathHistory> histories, PathSchedule schedule, SortedMap<String, LinkQuality> links, FreshCheckState fresh)
         implements PathStateBuilder.With {
     public PathState {
         links = Collections.unmodifiableSortedMap(links);
     }
 
     public static PathState initial() {
-        return new PathState(IdMap.empty(), PathSchedule.initial(), new TreeMap<>());
+        return new PathState(IdMap.empty(), PathSchedule.initial(), new TreeMap<>(), FreshCheckState.NONE);
     }
 
     public PathState withHistory(int id, PathHistory path) {
@@ -49,6 +49,6 @@ public record PathState(IdMap<PathHistory> histories, PathSchedule schedule, Sor
         }
         SortedMap<String, PathReport.Link> reports = new TreeMap<>();
         links.forEach((name, link) -> reports.put(name, link.report()));
-        return new PathReport(blocked, passed, reports);
+        return new PathReport(blocked, passed, reports, fresh.report());
     }
 }

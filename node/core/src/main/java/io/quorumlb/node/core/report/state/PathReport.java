@@ -19,8 +19,8 @@ import java.util.TreeSet;
  * @param links by name, such as {@code segment/lan} or {@code uplink}
  */
 public record PathReport(
-        SortedMap<Integer, Blocked> blocked, SortedSet<Integer> passed, SortedMap<String, Link> links) {
-    public static final PathReport NONE = new PathReport(new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
+        SortedMap<Integer, Blocked> blocked, SortedSet<Integer> passed, SortedMap<String, Link> links, FreshChecks fresh) {
+    public static final PathReport NONE = new PathReport(new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new FreshChecks(new TreeMap<>(), new TreeSet<>()));
 
     public PathReport {
         blocked = Collections.unmodifiableSortedMap(new TreeMap<>(blocked));
@@ -47,6 +47,14 @@ public record PathReport(
         return List.copyOf(blocked.subMap(PathIds.of(memberId, 0), PathIds.of(memberId + 1, 0))
                 .values());
     }
+
+    /**
+     * The node's part in the checks before planned moves.
+     *
+     * @param requested by ID, the pools of each of its requests; no pool means all
+     * @param completed the IDs of any node's requests whose checks it has completed
+     */
+    public record FreshChecks(SortedMap<Long, SortedSet<Integer>> requested, SortedSet<Long> completed) {}
 
     /**
      * A member's port that accepts no connection from a source address.
