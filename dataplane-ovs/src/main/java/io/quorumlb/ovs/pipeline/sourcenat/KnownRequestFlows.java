@@ -157,20 +157,18 @@ final class KnownRequestFlows {
     private void addRelease(IpFamily family) {
         long cookie = Cookie.of(Cookie.Kind.RELEASE, 0, 0);
         for (Match opening : List.of(TcpFlags.syn(family), Headers.transport(family, Protocol.UDP))) {
-            flows.add(
-                    KnownMemberPriority.REOPEN,
-                    opening,
-                    cookie,
-                    ControllerLimit.RELEASES
-                            .bySource()
-                            .then(new Action.Controller(WHOLE_PACKET))
-                            .apply());
+            flows.add(KnownMemberPriority.REOPEN, opening, cookie, reopen());
         }
         flows.add(
                 KnownMemberPriority.RESET,
                 Headers.transport(family, Protocol.TCP),
                 cookie,
                 SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
+    }
+
+    /** Returns the instruction that releases a connection, and opens a new one with its packet. */
+    static Instruction reopen() {
+        return ControllerLimit.RELEASES.bySource().then(new Action.Controller(WHOLE_PACKET)).apply();
     }
 
     /**

@@ -77,6 +77,9 @@ final class Priorities {
 
     /** Table 56. */
     static final class KnownMemberPriority {
+        /** Releases a failed member's unanswered handshake; the SYN then opens a new connection. */
+        static final Priority UNANSWERED_SYN = Priority.of(KNOWN_MEMBER, 110);
+
         static final Priority MEMBER = Priority.of(KNOWN_MEMBER, 100);
 
         /** Releases a connection; the packet then opens a new one. */

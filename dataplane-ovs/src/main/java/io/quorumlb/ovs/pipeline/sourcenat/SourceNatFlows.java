@@ -84,10 +84,14 @@ public final class SourceNatFlows {
         SortedSet<Integer> lost = listener.matchesUdp()
                 ? pool.tracking().lostUdp()
                 : pool.tracking().lostTcp();
-        return !lost.contains(member.id())
-                || (listener.poolId() == pool.id()
-                        && pool.status() == PoolStatus.EMPTY
-                        && listener.whenEmpty() instanceof EmptyPolicy.FailOpen);
+        return !lost.contains(member.id()) || failsOpen(listener, pool);
+    }
+
+    /** Returns true if a listener sends new connections to a pool's members although they are down. */
+    static boolean failsOpen(ServedListener listener, ServedPool pool) {
+        return listener.poolId() == pool.id()
+                && pool.status() == PoolStatus.EMPTY
+                && listener.whenEmpty() instanceof EmptyPolicy.FailOpen;
     }
 
     /** Returns true if the controller learns of each of a listener's connections, even of the shortest. */

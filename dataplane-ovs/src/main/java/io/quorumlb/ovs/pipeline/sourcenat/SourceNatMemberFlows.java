@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
+import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
@@ -99,6 +100,18 @@ final class SourceNatMemberFlows {
                     cookie(Cookie.Kind.MEMBER, member),
                     Instruction.ApplyActions.of(toSegment),
                     goTo(PipelineTable.UPKEEP));
+            // A failed member has lost its UDP flows. Its handshakes must not wait for the host timeout either.
+            if (transport == Protocol.TCP
+                    && pool.tracking().lostUdp().contains(member.id())
+                    && !SourceNatFlows.failsOpen(listener, pool)) {
+                flows.add(
+                        KnownMemberPriority.UNANSWERED_SYN,
+                        SourceNatState.inState(TcpFlags.syn(family), ConntrackState.NEW, 0)
+                                .with(Field.REG2, member.id())
+                                .with(Field.REG3, listener.id()),
+                        cookie(Cookie.Kind.RELEASE, member),
+                        KnownRequestFlows.reopen());
+            }
             if (listener.handover().isPresent() && !leaving.contains(member.id())) {
                 addFormerPoolCounter(listener, member);
             }

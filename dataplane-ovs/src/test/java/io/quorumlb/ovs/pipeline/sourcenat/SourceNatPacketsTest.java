@@ -260,6 +260,28 @@ public class SourceNatPacketsTest {
 
     @ParameterizedTest
     @EnumSource
+    void failedMemberKeepsItsConnectionsButNotItsUnansweredHandshakes(IpFamily family) throws DatapathException {
+        IpAddress vip = address(family);
+        install(family, pool(family, 1));
+        Greeting open = net.client().connect(vip, 80);
+        int port = nextPort++;
+        String source = gateway(family, 1).toString();
+        net.member(1).namespace().ip("route", "add", "blackhole", source);
+        try {
+            assertEquals(FlatHost.TIMEOUT, net.client().result("open", vip, 80, FlatNetwork.SLOWNESS, port));
+        } finally {
+            net.member(1).namespace().ip("route", "del", "blackhole", source);
+        }
+
+        var failed = new TreeSet<>(List.of(memberId(1)));
+        install(family, moved(family).with(new PoolTracking(1, Optional.empty(), new TreeSet<>(), new TreeSet<>(), failed)));
+
+        assertEquals("member2", net.client().connect(vip, 80, port).server());
+        assertEquals(FlatHost.OK, net.client().echo(open, 100));
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void drainKeepsAndCountsConnectionsUntilTheMemberIsLost(IpFamily family) throws DatapathException {
         IpAddress vip = address(family);
         install(family, pool(family, 1));
