@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.proto.v1.OnFailure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.util.JsonFormat;
@@ -8,6 +7,7 @@ import io.quorumlb.client.manifest.ManifestReader;
 import io.quorumlb.lbctl.context.ConnectionSettings;
 import io.quorumlb.lbctl.context.ContextCodec;
 import io.quorumlb.lbctl.context.Contexts;
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Site;
 import java.io.IOException;
 import java.nio.file.Files;

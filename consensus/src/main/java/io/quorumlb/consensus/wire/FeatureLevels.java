@@ -1,6 +1,5 @@
 package io.quorumlb.consensus.wire;
 
-import io.quorumlb.proto.v1.Pool;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
@@ -12,6 +11,7 @@ import io.quorumlb.consensus.webhook.Webhook;
 import io.quorumlb.consensus.webhook.WebhookPatch;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.LevelProto;
+import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.UpdateMember;
 import io.quorumlb.proto.v1.UpdatePool;
 import io.quorumlb.proto.v1.WebhookSettings;
@@ -73,7 +73,8 @@ public final class FeatureLevels {
                 Math.max(required(update), requiredByMask(update.getUpdateMask(), update.getValues()));
             case UpdateMember update ->
                 Math.max(required(update), requiredByMask(update.getUpdateMask(), update.getValues()));
-            case Pool pool when pool.getHostTimeoutMillis() == OMITTED_HOST_TIMEOUT_MILLIS ->
+            case Pool pool
+            when pool.getHostTimeoutMillis() == OMITTED_HOST_TIMEOUT_MILLIS ->
                 Math.max(required(pool), Feature.EXPLICIT_HOST_TIMEOUT.level());
             case WebhookSettings settings ->
                 Math.max(

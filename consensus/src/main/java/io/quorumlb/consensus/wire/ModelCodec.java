@@ -1,6 +1,5 @@
 package io.quorumlb.consensus.wire;
 
-import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.Listener;
@@ -8,6 +7,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
+import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.InvalidFieldException;

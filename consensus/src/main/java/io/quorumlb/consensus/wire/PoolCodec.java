@@ -115,7 +115,8 @@ public final class PoolCodec {
                     new Binding<>(
                             PoolFields.HOST_TIMEOUT,
                             message -> timeout(PoolTimeout.HOST, message.getHostTimeoutMillis()),
-                            (message, time) -> time.ifPresent(set -> message.setHostTimeoutMillis((int) set.toMillis()))),
+                            (message, time) ->
+                                    time.ifPresent(set -> message.setHostTimeoutMillis((int) set.toMillis()))),
                     new Binding<>(
                             PoolFields.PATH_CHECKS,
                             message -> !message.hasPathChecks() || message.getPathChecks(),

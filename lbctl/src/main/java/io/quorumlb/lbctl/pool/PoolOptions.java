@@ -35,10 +35,7 @@ final class PoolOptions {
                     + " first member or listener, rule that out.")
     private Optional<String> forwarding = Optional.empty();
 
-    @Option(
-            names = "--on-failure",
-            paramLabel = OnFailureText.VALUES,
-            description = OnFailureText.HELP)
+    @Option(names = "--on-failure", paramLabel = OnFailureText.VALUES, description = OnFailureText.HELP)
     private Optional<String> onFailure = Optional.empty();
 
     @Option(

@@ -12,7 +12,6 @@ import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.proto.v1.Forwarding;
-import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -26,10 +25,7 @@ final class ServicePoolOptions {
             description = ForwardingText.HELP + " Default: source-nat.")
     private Optional<String> forwarding = Optional.empty();
 
-    @Option(
-            names = "--on-failure",
-            paramLabel = OnFailureText.VALUES,
-            description = OnFailureText.HELP)
+    @Option(names = "--on-failure", paramLabel = OnFailureText.VALUES, description = OnFailureText.HELP)
     private Optional<String> onFailure = Optional.empty();
 
     @Option(

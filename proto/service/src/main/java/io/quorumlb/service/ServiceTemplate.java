@@ -1,6 +1,5 @@
 package io.quorumlb.service;
 
-import io.quorumlb.proto.v1.PoolOrBuilder;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -12,6 +11,7 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.PoolOrBuilder;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ServiceDefaults;
 import io.quorumlb.proto.v1.Site;
@@ -279,7 +279,8 @@ public record ServiceTemplate(
             expanded.setForwarding(Forwarding.FORWARDING_SOURCE_NAT);
         }
         // An existing pool would keep its own value. That is right only for UDP, on which it has no effect.
-        if (pool.getOnFailure() == OnFailure.ON_FAILURE_UNSPECIFIED && !protocols.equals(List.of(Protocol.PROTOCOL_UDP))) {
+        if (pool.getOnFailure() == OnFailure.ON_FAILURE_UNSPECIFIED
+                && !protocols.equals(List.of(Protocol.PROTOCOL_UDP))) {
             expanded.setOnFailure(defaultOnFailure(pool));
         }
         if (pool.hasDns() && memberFamily(vip).equals(Optional.of(IpFamily.IPV6))) {

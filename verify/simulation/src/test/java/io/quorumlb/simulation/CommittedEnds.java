@@ -5,7 +5,6 @@ import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.OnFailure;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.plan.PoolStart;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.maglev.MemberKey;
@@ -171,7 +170,9 @@ final class CommittedEnds {
         // The silence must have begun as much earlier as the pool's host timeout exceeds the short one.
         long extra = failedCheckSuffices
                 ? 0
-                : pool.effectiveHostTimeout().minus(SimTopology.SHORT_HOST_TIMEOUT).toNanos();
+                : pool.effectiveHostTimeout()
+                        .minus(SimTopology.SHORT_HOST_TIMEOUT)
+                        .toNanos();
         return misdirected
                 || world.voters().stream()
                                 .filter(node -> world.timeline.between(

@@ -168,7 +168,10 @@ final class KnownRequestFlows {
 
     /** Returns the instruction that releases a connection, and opens a new one with its packet. */
     static Instruction reopen() {
-        return ControllerLimit.RELEASES.bySource().then(new Action.Controller(WHOLE_PACKET)).apply();
+        return ControllerLimit.RELEASES
+                .bySource()
+                .then(new Action.Controller(WHOLE_PACKET))
+                .apply();
     }
 
     /**

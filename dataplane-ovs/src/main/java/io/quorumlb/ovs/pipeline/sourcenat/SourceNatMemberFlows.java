@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
-import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 
@@ -22,6 +21,7 @@ import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.layout.Registers;
 import io.quorumlb.ovs.pipeline.match.ActionList;
+import io.quorumlb.ovs.pipeline.match.ConntrackState;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import io.quorumlb.ovs.pipeline.priority.DrainPriority;

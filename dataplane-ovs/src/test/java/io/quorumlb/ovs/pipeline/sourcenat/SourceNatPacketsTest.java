@@ -274,7 +274,9 @@ public class SourceNatPacketsTest {
         }
 
         var failed = new TreeSet<>(List.of(memberId(1)));
-        install(family, moved(family).with(new PoolTracking(1, Optional.empty(), new TreeSet<>(), new TreeSet<>(), failed)));
+        install(
+                family,
+                moved(family).with(new PoolTracking(1, Optional.empty(), new TreeSet<>(), new TreeSet<>(), failed)));
 
         assertEquals("member2", net.client().connect(vip, 80, port).server());
         assertEquals(FlatHost.OK, net.client().echo(open, 100));

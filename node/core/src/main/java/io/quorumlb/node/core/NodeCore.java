@@ -1,6 +1,5 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
@@ -27,6 +26,7 @@ import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.path.EchoRounds;
+import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.node.core.path.PathResults;
 import io.quorumlb.node.core.path.PathScheduler;
 import io.quorumlb.node.core.proposal.Proposals;

@@ -1,6 +1,5 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.node.core.balance.LoadBalancing;
 import io.quorumlb.node.core.departure.DrainWatch;
 import io.quorumlb.node.core.departure.PlannedStop;
@@ -35,6 +34,7 @@ import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.path.EchoRounds;
+import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.node.core.path.PathScheduler;
 import io.quorumlb.node.core.raft.CommittedStateCheck;
 import io.quorumlb.node.core.raft.RaftLogFollower;

@@ -1,6 +1,5 @@
 package io.quorumlb.node.core;
 
-import java.util.Optional;
 import static io.quorumlb.node.core.ClusterFixture.BE1;
 import static io.quorumlb.node.core.ClusterFixture.WEB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +13,7 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.MacAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,8 @@ class IsolationClusterTest {
     @BeforeEach
     void configure() {
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
-        cluster.log.operator(new Command.UpdatePool("web", PoolFields.HOST_TIMEOUT.to(Optional.of(Duration.ofSeconds(2)))));
+        cluster.log.operator(
+                new Command.UpdatePool("web", PoolFields.HOST_TIMEOUT.to(Optional.of(Duration.ofSeconds(2)))));
         connectNodes();
         cluster.run(DETECTION);
     }

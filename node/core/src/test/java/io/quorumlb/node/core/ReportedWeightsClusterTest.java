@@ -1,6 +1,5 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.consensus.model.PoolTimeout;
 import static io.quorumlb.node.core.ClusterFixture.BE1;
 import static io.quorumlb.node.core.ClusterFixture.N1;
 import static io.quorumlb.node.core.ClusterFixture.N2;
@@ -16,6 +15,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.PoolGuards;
+import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.monitor.ExpectedHttpResponse;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.HttpHeaders;

@@ -1,6 +1,5 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.node.api.cluster.MoveGate;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -12,6 +11,7 @@ import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.cluster.LeadershipTransferHandler;
 import io.quorumlb.node.api.cluster.MaintenanceHandler;
+import io.quorumlb.node.api.cluster.MoveGate;
 import io.quorumlb.node.api.cluster.ServeAloneHandler;
 import io.quorumlb.node.api.config.ConfigPlanner;
 import io.quorumlb.node.api.connection.ConnectionHandler;
@@ -107,7 +107,16 @@ public final class ControlEndpoint implements BindableService {
         new EventRpcs(rpcs, watch, links, journal, rejections).register();
         var maintenance = new MaintenanceHandler(watch, links, nanoTime);
         var transfer = new LeadershipTransferHandler(watch, log, routes);
-        new NodeRpcs(rpcs, watch, writes, offers, maintenance, transfer, new ServeAloneHandler(watch, loop), new MoveGate(watch, loop, rpcs::now)).register();
+        new NodeRpcs(
+                        rpcs,
+                        watch,
+                        writes,
+                        offers,
+                        maintenance,
+                        transfer,
+                        new ServeAloneHandler(watch, loop),
+                        new MoveGate(watch, loop, rpcs::now))
+                .register();
         new ConnectionRpcs(rpcs, watch, new ConnectionHandler(links, sourceNat, nanoTime), traffic).register();
         new CertificateRpcs(rpcs, watch, links, writes, certificates).register();
         new WebhookRpcs(rpcs, watch).register();

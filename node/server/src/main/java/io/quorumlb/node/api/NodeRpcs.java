@@ -1,16 +1,15 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.consensus.machine.command.Origin;
-import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
-import io.quorumlb.node.api.cluster.MoveGate;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.command.AuditChange;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.access.JoinOffers;
 import io.quorumlb.node.api.cluster.LeadershipTransferHandler;
 import io.quorumlb.node.api.cluster.MaintenanceHandler;
 import io.quorumlb.node.api.cluster.MembershipHandler;
+import io.quorumlb.node.api.cluster.MoveGate;
 import io.quorumlb.node.api.cluster.RemovalHandler;
 import io.quorumlb.node.api.cluster.ServeAloneHandler;
 import io.quorumlb.node.api.cluster.VipListing;
@@ -23,6 +22,7 @@ import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.OfferJoinResponse;
 import io.quorumlb.proto.v1.RemoveNodeResponse;
 import io.quorumlb.proto.v1.ReplaceNodeResponse;
+import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.TransferLeadershipResponse;
 import java.util.List;
@@ -89,9 +89,7 @@ record NodeRpcs(
 
     private WritePlan setMaintenance(SetNodeMaintenanceRequest request, Origin origin) throws InterruptedException {
         WritePlan plan = maintenance.set(request, origin);
-        if (!request.getForce()
-                && plan.command() instanceof Command.SetMaintenance set
-                && request.getMaintenance()) {
+        if (!request.getForce() && plan.command() instanceof Command.SetMaintenance set && request.getMaintenance()) {
             gate.requireSuccessors("node", set.node());
             // The guards see what the checks have found.
             return maintenance.set(request, origin);

@@ -1,12 +1,12 @@
 package io.quorumlb.node.wire;
 
-import io.quorumlb.proto.v1.PathCheckRequest;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.report.state.PathReport;
 import io.quorumlb.proto.v1.BlockedPath;
 import io.quorumlb.proto.v1.EchoTotals;
 import io.quorumlb.proto.v1.LinkQuality;
 import io.quorumlb.proto.v1.NodeReport;
+import io.quorumlb.proto.v1.PathCheckRequest;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -27,7 +27,10 @@ final class PathReportCodec {
                         .setRejected(blocked.rejected())
                         .setOnlySource(blocked.only())));
         message.addAllPassedPathIds(report.passed());
-        report.fresh().requested().forEach((id, pools) -> message.addPathCheckRequests(PathCheckRequest.newBuilder().setId(id).addAllPoolIds(pools)));
+        report.fresh()
+                .requested()
+                .forEach((id, pools) -> message.addPathCheckRequests(
+                        PathCheckRequest.newBuilder().setId(id).addAllPoolIds(pools)));
         message.addAllCompletedPathCheckRequests(report.fresh().completed());
         report.links().forEach((name, link) -> {
             var quality =
@@ -59,7 +62,8 @@ final class PathReportCodec {
         SortedMap<String, PathReport.Link> links = new TreeMap<>();
         message.getLinkQualitiesList().forEach(link -> links.put(link.getLink(), fromWire(link)));
         SortedMap<Long, SortedSet<Integer>> requested = new TreeMap<>();
-        message.getPathCheckRequestsList().forEach(request -> requested.put(request.getId(), new TreeSet<>(request.getPoolIdsList())));
+        message.getPathCheckRequestsList()
+                .forEach(request -> requested.put(request.getId(), new TreeSet<>(request.getPoolIdsList())));
         var fresh = new PathReport.FreshChecks(requested, new TreeSet<>(message.getCompletedPathCheckRequestsList()));
         return new PathReport(blocked, passed, links, fresh);
     }

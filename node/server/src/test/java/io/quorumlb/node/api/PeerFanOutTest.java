@@ -1,6 +1,5 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.consensus.machine.state.ClusterState;
 import static io.quorumlb.node.api.StandaloneNode.N2;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +9,7 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.proto.v1.DiagnoseRequest;
 import io.quorumlb.proto.v1.DiagnoseResponse;

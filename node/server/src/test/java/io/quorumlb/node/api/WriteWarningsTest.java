@@ -1,12 +1,12 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.proto.v1.OnFailure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.testing.Await;
 import java.io.IOException;

@@ -45,7 +45,8 @@ class PlannedMoveChecksTest {
     /** Its clock ends every wait at once. */
     private final StateWatch watch = new StateWatch(
             sim.node(N1).state(),
-            LongStream.iterate(0, time -> time + Duration.ofMinutes(1).toNanos()).iterator()::nextLong);
+            LongStream.iterate(0, time -> time + Duration.ofMinutes(1).toNanos())
+                    .iterator()::nextLong);
 
     private final MoveGate gate = new MoveGate(watch, this::deliver, sim::now);
     private final VipMoveHandler moves = new VipMoveHandler(watch, gate, sim::now);
@@ -73,8 +74,9 @@ class PlannedMoveChecksTest {
 
     private void ban(Outcome outcome, NodeId... nodes) {
         for (NodeId node : nodes) {
-            sim.node(node).paths = check ->
-                    check.memberId() == MEMBER ? check.ended(outcome) : new PathCheck.Result(check, Outcome.ACCEPTED, 1500);
+            sim.node(node).paths = check -> check.memberId() == MEMBER
+                    ? check.ended(outcome)
+                    : new PathCheck.Result(check, Outcome.ACCEPTED, 1500);
         }
     }
 
@@ -141,7 +143,8 @@ class PlannedMoveChecksTest {
         run(Duration.ofSeconds(4));
 
         patience = Duration.ofSeconds(1);
-        assertEquals(new Command.AssignVips(List.of(VipAssignment.move(OF_N1, N2)), "moved by an operator"), move("n2"));
+        assertEquals(
+                new Command.AssignVips(List.of(VipAssignment.move(OF_N1, N2)), "moved by an operator"), move("n2"));
     }
 
     @Test

@@ -328,7 +328,9 @@ public final class GossipMessages {
                 new TreeMap<>(Map.of(random.nextInt(1, 1000), blocked)),
                 new TreeSet<>(List.of(random.nextInt(1, 1000))),
                 new TreeMap<>(Map.of("segment/p2", link)),
-                new PathReport.FreshChecks(new TreeMap<>(Map.of(random.nextLong(), new TreeSet<>(List.of(random.nextInt(1, 1000))))), new TreeSet<>(List.of(random.nextLong()))));
+                new PathReport.FreshChecks(
+                        new TreeMap<>(Map.of(random.nextLong(), new TreeSet<>(List.of(random.nextInt(1, 1000))))),
+                        new TreeSet<>(List.of(random.nextLong()))));
     }
 
     private static List<Hold> holds(RandomGenerator random) {

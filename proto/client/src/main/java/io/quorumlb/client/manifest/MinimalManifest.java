@@ -1,6 +1,5 @@
 package io.quorumlb.client.manifest;
 
-import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.SegmentChoice;
@@ -9,6 +8,7 @@ import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.proto.v1.Site;

@@ -1,6 +1,5 @@
 package io.quorumlb.client.manifest;
 
-import io.quorumlb.service.ServiceTemplate;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.quorumlb.proto.v1.Affinity;
@@ -20,6 +19,7 @@ import io.quorumlb.proto.v1.ProbeTls;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.TunnelType;
 import io.quorumlb.service.DefaultMonitor;
+import io.quorumlb.service.ServiceTemplate;
 import java.util.List;
 
 /**
@@ -97,7 +97,10 @@ final class ObjectDefaults {
 
     private static Message of(Message message) {
         return switch (message) {
-            case Pool pool -> POOL.toBuilder().setOnFailure(ServiceTemplate.defaultOnFailure(pool)).build();
+            case Pool pool ->
+                POOL.toBuilder()
+                        .setOnFailure(ServiceTemplate.defaultOnFailure(pool))
+                        .build();
             case HealthMonitor monitor -> of(monitor);
             case PoolGuards _ -> GUARDS;
             case DnsSource _ -> DNS;

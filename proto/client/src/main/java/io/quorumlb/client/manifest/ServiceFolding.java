@@ -5,7 +5,6 @@ import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.MonitorType;
-import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ServiceParts;

@@ -1,6 +1,5 @@
 package io.quorumlb.client.manifest;
 
-import io.quorumlb.proto.v1.OnFailure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,6 +34,7 @@ import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.LoadBalancer;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.Site;

@@ -1,17 +1,17 @@
 package io.quorumlb.node.core.departure;
 
-import java.util.TreeSet;
-import io.quorumlb.node.core.path.FreshResults;
-import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.departure.state.StopState;
 import io.quorumlb.node.core.health.ServiceReadiness;
 import io.quorumlb.node.core.leader.LeaderStepDown;
+import io.quorumlb.node.core.path.FreshChecks;
+import io.quorumlb.node.core.path.FreshResults;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * Decides when a controller that was asked to stop may exit. The node requests to leave service, so the leader moves its
@@ -67,7 +67,8 @@ public final class PlannedStop {
                 && duties.leadership().isEmpty();
         boolean frozen = step.log().frozen(step.now);
         boolean finished = departure.isOver() || last || frozen || step.now.reached(stop.deadline());
-        ServiceReadiness.recordStop(step, new StopState(stop.deadline(), step.now.plus(PERIOD), stop.checkId(), finished));
+        ServiceReadiness.recordStop(
+                step, new StopState(stop.deadline(), step.now.plus(PERIOD), stop.checkId(), finished));
         if (finished) {
             String reason = last ? "no other node can take its traffic" : objection.orElse(departure.detail());
             logEnd(

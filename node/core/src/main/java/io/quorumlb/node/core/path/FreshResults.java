@@ -95,11 +95,13 @@ public final class FreshResults {
     /** Returns, by pool ID, a message for a path that is blocked for the target but not for the holder. */
     private SortedMap<Integer, String> failures(NodeId target, NodeId holder) {
         SortedMap<Integer, String> failures = new TreeMap<>();
-        paths(target).blocked().forEach((path, blocked) -> movingPool(path)
-                .filter(_ -> !paths(holder).blocked().containsKey(path))
-                .ifPresent(pool -> BlockedMembers.describe(cluster.model(), path, blocked)
-                        .ifPresent(text ->
-                                failures.putIfAbsent(pool, "node %s fails a path check: %s".formatted(target, text)))));
+        paths(target)
+                .blocked()
+                .forEach((path, blocked) -> movingPool(path)
+                        .filter(_ -> !paths(holder).blocked().containsKey(path))
+                        .ifPresent(pool -> BlockedMembers.describe(cluster.model(), path, blocked)
+                                .ifPresent(text -> failures.putIfAbsent(
+                                        pool, "node %s fails a path check: %s".formatted(target, text)))));
         return failures;
     }
 

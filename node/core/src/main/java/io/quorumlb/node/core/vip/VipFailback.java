@@ -1,13 +1,11 @@
 package io.quorumlb.node.core.vip;
 
-import java.util.SortedSet;
-import java.util.TreeSet;
-import io.quorumlb.node.core.path.FreshResults;
-import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VipGroup;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.path.FreshChecks;
+import io.quorumlb.node.core.path.FreshResults;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.ranking.Rank;
 import io.quorumlb.node.core.ranking.state.FailbackDelay;
@@ -18,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -97,7 +97,8 @@ final class VipFailback {
                                 .allMatch(vip -> plan.obstacle(node, vip).isEmpty())
                         && preferences.hasConnections(group, node))
                 .findFirst()
-                .filter(node -> node.equals(failedOverTo.get(group.vips().getFirst())) || passesFreshChecks(group, node));
+                .filter(node ->
+                        node.equals(failedOverTo.get(group.vips().getFirst())) || passesFreshChecks(group, node));
         target.ifPresent(node -> group.vips().forEach(vip -> plan.move(vip, node)));
         return target.map(node -> group.preferredNodes().contains(node)
                 ? node + " is preferred"
@@ -110,7 +111,8 @@ final class VipFailback {
             return true;
         }
         Optional<FreshResults> results = step.paths().fresh().requests().entrySet().stream()
-                .filter(request -> request.getValue().failback() && request.getValue().pools().containsAll(pools))
+                .filter(request -> request.getValue().failback()
+                        && request.getValue().pools().containsAll(pools))
                 .findFirst()
                 .map(request -> new FreshResults(step.state(), request.getKey(), pools, now));
         if (results.isEmpty()) {

@@ -160,7 +160,8 @@ public final class VipFailover {
     }
 
     private DecisionInputs inputs() {
-        List<Object> inputs = new ArrayList<>(List.of(step.settings(), cluster, hearsMajority, step.paths().fresh()));
+        List<Object> inputs = new ArrayList<>(
+                List.of(step.settings(), cluster, hearsMajority, step.paths().fresh()));
         inputs.addAll(ranking.inputs());
         step.gateways().vipFailover().failbackDelays().values().forEach(delay -> inputs.add(delay.isOver(step.now)));
         return new DecisionInputs(inputs);

@@ -50,7 +50,8 @@ public final class MoveGate {
             return;
         }
         long request = await(all);
-        Optional<String> objection = new FreshResults(watch.current(), request, all, clock.get()).objectionToDeparture(node);
+        Optional<String> objection =
+                new FreshResults(watch.current(), request, all, clock.get()).objectionToDeparture(node);
         if (objection.isPresent()) {
             throw ApiErrors.rejected(new Outcome.Rejected(
                     Outcome.Cause.LIMIT,

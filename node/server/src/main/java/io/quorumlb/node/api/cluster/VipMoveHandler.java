@@ -1,7 +1,5 @@
 package io.quorumlb.node.api.cluster;
 
-import java.util.TreeMap;
-import java.util.Map;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
@@ -22,9 +20,11 @@ import io.quorumlb.proto.v1.RebalanceVipsResponse;
 import io.quorumlb.proto.v1.VipMove;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,7 +66,8 @@ public final class VipMoveHandler {
         NodeId to = gate.requireTargets(() -> {
                     NodeState state = requireLeader();
                     IpAddress _ = Vips.ownedVip(state, request.getAddress());
-                    return new TreeMap<>(Map.of(vip, target(state, vip, named).orElseThrow(() -> noTarget(state, vip, named))));
+                    return new TreeMap<>(
+                            Map.of(vip, target(state, vip, named).orElseThrow(() -> noTarget(state, vip, named))));
                 })
                 .firstEntry()
                 .getValue();

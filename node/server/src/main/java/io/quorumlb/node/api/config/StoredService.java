@@ -57,7 +57,8 @@ record StoredService(ClusterState cluster, Pool pool, List<Listener> listeners) 
     }
 
     private Site with(List<Member> members) {
-        Site.Builder site = Site.newBuilder().addPools(ModelCodec.toResponse(pool)).addAllListeners(listeners);
+        Site.Builder site =
+                Site.newBuilder().addPools(ModelCodec.toResponse(pool)).addAllListeners(listeners);
         members.stream()
                 .filter(member -> member.discovery().isEmpty() && pool.follow().isEmpty())
                 .sorted(Comparator.comparing(Member::name))

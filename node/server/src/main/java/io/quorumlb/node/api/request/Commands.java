@@ -1,8 +1,8 @@
 package io.quorumlb.node.api.request;
 
-import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Listener;

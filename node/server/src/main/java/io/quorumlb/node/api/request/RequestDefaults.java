@@ -1,12 +1,12 @@
 package io.quorumlb.node.api.request;
 
-import io.quorumlb.proto.v1.OnFailure;
-import io.quorumlb.feature.Feature;
-import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.MonitorType;
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
 

@@ -16,7 +16,11 @@ import java.util.TreeSet;
  * @param links by name
  */
 @RecordBuilder
-public record PathState(IdMap<PathHistory> histories, PathSchedule schedule, SortedMap<String, LinkQuality> links, FreshCheckState fresh)
+public record PathState(
+        IdMap<PathHistory> histories,
+        PathSchedule schedule,
+        SortedMap<String, LinkQuality> links,
+        FreshCheckState fresh)
         implements PathStateBuilder.With {
     public PathState {
         links = Collections.unmodifiableSortedMap(links);

@@ -19,8 +19,12 @@ import java.util.TreeSet;
  * @param links by name, such as {@code segment/lan} or {@code uplink}
  */
 public record PathReport(
-        SortedMap<Integer, Blocked> blocked, SortedSet<Integer> passed, SortedMap<String, Link> links, FreshChecks fresh) {
-    public static final PathReport NONE = new PathReport(new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new FreshChecks(new TreeMap<>(), new TreeSet<>()));
+        SortedMap<Integer, Blocked> blocked,
+        SortedSet<Integer> passed,
+        SortedMap<String, Link> links,
+        FreshChecks fresh) {
+    public static final PathReport NONE = new PathReport(
+            new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new FreshChecks(new TreeMap<>(), new TreeSet<>()));
 
     public PathReport {
         blocked = Collections.unmodifiableSortedMap(new TreeMap<>(blocked));
