@@ -25,8 +25,10 @@ import java.util.function.Consumer;
  */
 public final class AddressProbe {
     private static final int MAC_BYTES = 6;
-    private static final int ROUNDS = 4;
-    private static final Duration ROUND = Duration.ofMillis(400);
+
+    /** No second has two rounds, because a network switch may disable a port that exceeds its ARP rate limit. */
+    private static final List<Duration> ROUNDS =
+            List.of(Duration.ofMillis(1050), Duration.ofMillis(1050), Duration.ofMillis(400));
 
     /** The responses to one burst fit into a socket's receive buffer. */
     private static final int BURST = 32;
@@ -50,7 +52,7 @@ public final class AddressProbe {
                 .map(it -> new NeighbourRequest(interfaceName, mac, it.getValue(), it.getKey()))
                 .toList();
         SortedMap<IpAddress, MacAddress> found = new TreeMap<>();
-        probe(interfaceName, requests, ROUNDS, ROUND).forEach(update -> found.put(update.address(), update.mac()));
+        probe(interfaceName, requests, ROUNDS).forEach(update -> found.put(update.address(), update.mac()));
         return found;
     }
 
@@ -58,10 +60,11 @@ public final class AddressProbe {
      * Sends all requests in each round, and returns the first few hosts that answered for each target. It blocks in
      * system calls.
      *
+     * @param rounds the time to wait for responses after each round
      * @throws IOException if the interface has no carrier, or a request could not be sent in any round
      */
     public static List<NeighbourUpdate> probe(
-            String interfaceName, List<NeighbourRequest> requests, int rounds, Duration round) throws IOException {
+            String interfaceName, List<NeighbourRequest> requests, List<Duration> rounds) throws IOException {
         NetworkInterface link = NetworkInterface.getByName(interfaceName);
         if (link == null || !link.isUp()) {
             throw cannotSend(interfaceName);
@@ -78,7 +81,7 @@ public final class AddressProbe {
             if (!failure.isEmpty()) {
                 throw new IOException(failure + "; run the command as root");
             }
-            for (int left = rounds; left > 0; left--) {
+            for (Duration round : rounds) {
                 for (int i = 0; i < requests.size(); i++) {
                     if (sockets.send(requests.get(i))) {
                         unsent.remove(requests.get(i));

@@ -9,8 +9,12 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.packet.NeighbourEntry;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Reads and writes MAC addresses in the kernel's neighbour table. */
 public final class Neighbours {
@@ -60,13 +64,41 @@ public final class Neighbours {
     }
 
     /**
-     * Writes an entry to the kernel's neighbour table.
+     * Writes the entries of lifetime {@code RENEWED} that replace neither a permanent entry nor another MAC address.
+     *
+     * @throws LinuxException if an interface does not exist or the kernel rejects a request
+     */
+    public static void renew(List<NeighbourEntry> entries) throws LinuxException {
+        Map<IpAddress, List<KernelNeighbour>> table =
+                NeighbourTable.read().stream().collect(Collectors.groupingBy(KernelNeighbour::address));
+        Map<String, Integer> indexes = new HashMap<>();
+        for (NeighbourEntry entry : entries) {
+            Integer known = indexes.get(entry.interfaceName());
+            int index = known != null ? known : NetworkInterfaces.index(entry.interfaceName());
+            indexes.put(entry.interfaceName(), index);
+            var renewed =
+                    new KernelNeighbour(index, entry.address(), entry.mac().value(), NeighbourState.REACHABLE);
+            if (table.getOrDefault(entry.address(), List.of()).stream().noneMatch(old -> outranks(old, renewed))) {
+                NeighbourTable.replace(renewed);
+            }
+        }
+    }
+
+    private static boolean outranks(KernelNeighbour present, KernelNeighbour renewed) {
+        return present.interfaceIndex() == renewed.interfaceIndex()
+                && (present.state() == NeighbourState.PERMANENT
+                        || present.state() == NeighbourState.NOARP
+                        || (present.state().isUsable() && present.mac() != renewed.mac()));
+    }
+
+    /**
+     * Writes an entry to the kernel's neighbour table, whatever it replaces.
      *
      * @throws LinuxException if there is no such interface or the kernel rejects the request
      */
     public static void write(NeighbourEntry entry) throws LinuxException {
         NeighbourState state = switch (entry.lifetime()) {
-            case DYNAMIC -> NeighbourState.REACHABLE;
+            case DYNAMIC, RENEWED -> NeighbourState.REACHABLE;
             case PERMANENT -> NeighbourState.PERMANENT;
         };
         int index = NetworkInterfaces.index(entry.interfaceName());

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The addresses that the node has recently tried to resolve. Thread-safe. */
 final class RequestedAddresses {
     /** Longer than the longest interval between two requests for an address. */
-    private static final Duration RETENTION = Duration.ofMinutes(5);
+    private static final Duration RETENTION = Duration.ofHours(12);
 
     private record Address(String interfaceName, IpAddress address) {}
 

@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.packet;
 
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
@@ -11,6 +12,35 @@ import java.util.Optional;
 public sealed interface AddressFrame permits ArpFrame, NeighbourFrame, VipClaim {
     /** Returns the frame without its check sequence. */
     byte[] bytes();
+
+    /** Returns the Ethernet destination. */
+    MacAddress destination();
+
+    /** Returns the Ethernet source. */
+    MacAddress source();
+
+    /** Returns IPv4 for ARP, and IPv6 for neighbour discovery. */
+    default IpFamily family() {
+        return switch (this) {
+            case ArpFrame _ -> IpFamily.IPV4;
+            case NeighbourFrame _ -> IpFamily.IPV6;
+            case VipClaim claim -> claim.vip().family();
+        };
+    }
+
+    /**
+     * Returns a broadcast ARP request or a multicast neighbour solicitation.
+     *
+     * @throws IllegalArgumentException if the addresses have different families
+     */
+    static AddressFrame request(MacAddress mac, IpAddress source, IpAddress target) {
+        return switch (target) {
+            case Ipv4Address ipv4 when source instanceof Ipv4Address sender -> ArpFrame.request(mac, sender, ipv4);
+            case Ipv6Address ipv6
+            when source instanceof Ipv6Address sender -> NeighbourFrame.solicitation(mac, sender, ipv6);
+            default -> throw new IllegalArgumentException("cannot resolve from %s to %s".formatted(source, target));
+        };
+    }
 
     /** Returns the frames that announce that {@code mac} now has {@code address}, in every form that hosts accept. */
     static List<AddressFrame> announcements(MacAddress mac, IpAddress address) {

@@ -16,6 +16,11 @@ public record NeighbourEntry(String interfaceName, IpAddress address, MacAddress
     public enum Lifetime {
         /** The kernel may replace the entry with one that it learns. */
         DYNAMIC,
+        /**
+         * Like {@link #DYNAMIC}, but it replaces neither a permanent entry nor one with another MAC address. The kernel
+         * then sends no request for the address for at least 20 s.
+         */
+        RENEWED,
         /** The entry stays until it is overwritten. */
         PERMANENT
     }

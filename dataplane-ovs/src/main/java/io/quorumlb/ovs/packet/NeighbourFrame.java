@@ -78,12 +78,6 @@ public sealed interface NeighbourFrame extends AddressFrame {
      */
     record Flags(boolean router, boolean solicited, boolean override) {}
 
-    /** Ethernet destination. */
-    MacAddress destination();
-
-    /** Ethernet source. */
-    MacAddress source();
-
     /** IPv6 source. */
     Ipv6Address sender();
 

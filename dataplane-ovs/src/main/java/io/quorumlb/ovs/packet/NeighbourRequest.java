@@ -2,7 +2,6 @@ package io.quorumlb.ovs.packet;
 
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.net.Ipv6Address;
 import io.quorumlb.net.MacAddress;
 
 /**
@@ -17,15 +16,7 @@ import io.quorumlb.net.MacAddress;
 public record NeighbourRequest(String interfaceName, MacAddress mac, IpAddress source, IpAddress target) {
     /** Returns the request as a broadcast or multicast frame. */
     public byte[] frame() {
-        return switch (target) {
-            case Ipv4Address ipv4
-            when source instanceof Ipv4Address sender ->
-                ArpFrame.request(mac, sender, ipv4).bytes();
-            case Ipv6Address ipv6
-            when source instanceof Ipv6Address sender ->
-                NeighbourFrame.solicitation(mac, sender, ipv6).bytes();
-            default -> throw new IllegalStateException("cannot resolve from %s to %s".formatted(source, target));
-        };
+        return AddressFrame.request(mac, source, target).bytes();
     }
 
     /** Checks that both addresses have the same family. */

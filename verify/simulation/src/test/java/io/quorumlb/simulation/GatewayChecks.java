@@ -52,7 +52,7 @@ final class GatewayChecks {
                 }
                 continue;
             }
-            if (!(frame instanceof ArpFrame arp) || !arp.sender().equals(arp.target())) {
+            if (!(frame instanceof ArpFrame arp)) {
                 throw broken("%s advertises a gateway with %s".formatted(node.id, frame));
             }
             String name = segmentAt(send.port());

@@ -35,41 +35,46 @@ class ArpRefreshTest {
         sim.run(time);
         return sim.node(N3).wanted(NodeEffect.SendFrames.class).stream()
                 .flatMap(send -> send.frames().stream())
-                .flatMap(frame -> frame instanceof ArpFrame arp && arp.operation() == ArpFrame.Operation.REQUEST
-                        ? Stream.of(arp.sender().toString())
-                        : Stream.empty())
+                .flatMap(frame ->
+                        frame instanceof ArpFrame arp && arp.equals(ArpFrame.announcement(arp.source(), arp.sender()))
+                                ? Stream.of(arp.sender().toString())
+                                : Stream.empty())
                 .sorted()
                 .toList();
     }
 
     @Test
-    void ownerRepeatsEachOfItsAddressesOnceAMinute() {
-        for (int minute = 0; minute < 2; minute++) {
-            assertEquals(List.of("10.20.0.253", "10.30.0.253", "10.30.0.53"), advertisedDuring(MINUTE));
+    void ownerRepeatsEachOfItsAddressesAboutOnceAMinute() {
+        for (int round = 0; round < 2; round++) {
+            // A repeat that waits for the budget delays the cycle.
+            List<String> sent = advertisedDuring(MINUTE.plusSeconds(15));
+            assertEquals(Set.of("10.20.0.253", "10.30.0.253", "10.30.0.53"), Set.copyOf(sent));
+            assertTrue(sent.size() <= 6, sent::toString);
         }
     }
 
     @Test
-    void manyAddressesAreSpreadOverTheMinuteAlsoAfterAnElection() {
+    void manyAddressesTakeTurnsEveryTwoSeconds() {
         sim.log.operator(new Command.UpdatePool("app", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
-        List<IpAddress> vips = IntStream.range(60, 237)
+        List<IpAddress> vips = IntStream.range(60, 72)
                 .mapToObj(host -> IpAddress.parse("10.30.0." + host))
                 .toList();
         vips.forEach(cluster::addListener);
         sim.log.operator(new Command.AssignVips(
                 vips.stream().map(vip -> VipAssignment.move(vip, N3)).toList(), "test"));
-        sim.run(Duration.ofSeconds(15));
+        sim.run(Duration.ofSeconds(30));
         sim.log.loseLeader();
         assertEquals(List.of(), advertisedDuring(Duration.ofSeconds(2)));
         sim.log.elect(N1);
 
+        // Each of the three forms has a cycle of 30 s.
         Set<String> seen = new TreeSet<>();
-        for (int second = 0; second <= 60; second++) {
+        for (int second = 0; second < 100; second++) {
             List<String> sent = advertisedDuring(Duration.ofSeconds(1));
-            assertTrue(sent.size() <= 5, sent::toString);
+            assertTrue(sent.size() <= 1, sent::toString);
             seen.addAll(sent);
         }
-        assertEquals(180, seen.size());
+        assertEquals(15, seen.size());
     }
 
     @Test

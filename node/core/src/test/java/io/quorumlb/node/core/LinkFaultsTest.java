@@ -171,7 +171,7 @@ class LinkFaultsTest {
         sim.forget();
         sim.run(Duration.ofSeconds(15));
 
-        assertEquals(0, requestsFor(address(N2, "p2"), address(N3, "p2")));
+        assertTrue(requestsFor(address(N2, "p2"), address(N3, "p2")) <= 2, "only if a poll waits for the budget");
         assertEquals(10, requestsFor(address(N2, "p3"), address(N3, "p3")));
         assertTrue(requestsFor(ROUTER) <= 16, "only the neighbour resolution polls the router");
     }

@@ -29,6 +29,7 @@ import io.quorumlb.node.core.state.Step;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.webhook.StatusEvents;
+import io.quorumlb.ovs.packet.NeighbourEntry;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import io.quorumlb.ovs.packet.PathCheck;
@@ -296,8 +297,7 @@ public final class NodeDriver {
             case NodeEffect.ResolveNeighbours(var questions)
             when error.isPresent() -> deliver(new NodeEvent.NeighbourRequestsNotSent(questions));
             case NodeEffect.ResolveNeighbours(var questions) -> ask(questions);
-            case NodeEffect.CorrectNeighbour(var entry) ->
-                neighbours(entry.interfaceName(), macs -> macs.put(entry.address(), entry.mac()));
+            case NodeEffect.CorrectNeighbour(var entries) -> entries.forEach(this::write);
             case NodeEffect.JoinGroups(String name, var groups) -> join(name, groups);
             case NodeEffect.RedirectAddresses(String name, var addresses, var local) -> {
                 sharedLink(name, link -> new SharedLinkView(addresses, true, "", "", link.hostAddresses(), local, ""));
@@ -311,6 +311,13 @@ public final class NodeDriver {
                 // Kept with the others.
             }
         }
+    }
+
+    private void write(NeighbourEntry entry) {
+        boolean renewal = entry.lifetime() == NeighbourEntry.Lifetime.RENEWED;
+        neighbours(
+                entry.interfaceName(),
+                macs -> macs.merge(entry.address(), entry.mac(), (old, mac) -> renewal ? old : mac));
     }
 
     private void ask(List<NeighbourRequest> questions) {
@@ -431,7 +438,9 @@ public final class NodeDriver {
         var macs = new TreeMap<>(all.getOrDefault(interfaceName, new TreeMap<>()));
         change.accept(macs);
         all.put(interfaceName, macs);
-        network = new NetworkView(network.interfaces(), all).withSharedLinks(network.sharedLinks());
+        network = new NetworkView(network.interfaces(), all)
+                .withSharedLinks(network.sharedLinks())
+                .withHostRoutes(network.hostRoutes());
     }
 
     /** Changes the kernel's tc filters of a shared interface. */

@@ -56,7 +56,7 @@ final class OwnedVipCluster {
         vips.forEach(cluster::addListener);
         vips.forEach(cluster::awaitAnswered);
         // Until all advertisements are sent.
-        cluster.sim.run(Duration.ofSeconds(12));
+        cluster.sim.run(Duration.ofSeconds(28));
         cluster.sim.forget();
         return cluster.sim;
     }

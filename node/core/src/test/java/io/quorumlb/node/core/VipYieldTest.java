@@ -10,15 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.TestObjects;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.ownership.VipOwner;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.PortRange;
-import io.quorumlb.net.Protocol;
-import io.quorumlb.net.Traffic;
 import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -29,7 +27,6 @@ import io.quorumlb.ovs.packet.VipClaim;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -90,7 +87,7 @@ class VipYieldTest {
 
         var expected = new VipClaim(cluster.mac(N3), cluster.mac(owner.node()), OF_N3, owner.revision());
         assertEquals(Set.of(expected), Set.copyOf(claims(OF_N3)));
-        assertTrue(claims(OF_N3).size() >= 3, () -> claims(OF_N3).toString());
+        assertTrue(claims(OF_N3).size() >= 2, () -> claims(OF_N3).toString());
     }
 
     /** {@code lbctl node remove} forgets the node's MAC address as soon as the new owner answers. */
@@ -99,8 +96,8 @@ class VipYieldTest {
         sim.node(N3).frozen = true;
         sim.run(SECOND);
         sim.forget();
-        // The next periodic claims are then half a second away.
-        sim.until(() -> !claims(OF_N1).isEmpty(), SECOND);
+        // The next round is then half a second away.
+        sim.until(() -> !claims(OF_N1).isEmpty(), SECOND.multipliedBy(3));
 
         cluster.move(OF_N3, N1);
 
@@ -124,7 +121,7 @@ class VipYieldTest {
 
         cluster.move(OF_N1, N2);
         sim.forget();
-        sim.run(SECOND);
+        sim.run(SECOND.multipliedBy(2));
 
         assertEquals(
                 List.of(cluster.mac(N2)),
@@ -132,17 +129,14 @@ class VipYieldTest {
     }
 
     @Test
-    @Tag("long")
-    void manyClaimsAreLimitedToFiveHundredPerSecond() {
-        List<IpAddress> vips = IntStream.range(60, 240)
+    void manyClaimsTakeTurnsUntilTheDeadSwitchResponds() {
+        sim.log.operator(new Command.UpdatePool("app", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        List<IpAddress> vips = IntStream.range(60, 90)
                 .mapToObj(host -> IpAddress.parse("10.30.0." + host))
                 .toList();
-        int memberPort = 10_000;
-        for (IpAddress vip : vips) {
-            var traffic = new Traffic.Ports(Protocol.TCP, new PortRange(80, 80), OptionalInt.of(memberPort++));
-            sim.log.operator(new Command.CreateListener(
-                    "app", TestObjects.listener(0, OwnedVipCluster.listener(vip), vip, traffic, 0)));
-        }
+        cluster.kill(N3);
+        cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
+        vips.forEach(cluster::addListener);
         cluster.awaitAnswered(vips.getLast());
         sim.log.operator(new Command.AssignVips(
                 vips.stream()
@@ -151,23 +145,20 @@ class VipYieldTest {
                         .toList(),
                 "test"));
         sim.run(SECOND);
-        sim.node(N2).frozen = true;
-        sim.node(N3).frozen = true;
-        sim.run(SECOND);
         sim.forget();
-        sim.run(Duration.ofMillis(3700));
+        sim.run(SECOND.multipliedBy(2));
+        assertTrue(vips.stream().mapToLong(vip -> claims(vip).size()).sum() <= 4);
 
-        // 181 VIPs at two nodes take 724 ms, which the 20 ms steps round up to 740 ms.
-        assertEquals(2 * 5, claims(OF_N1).size());
+        cluster.healNetwork();
+        sim.until(() -> vips.stream().noneMatch(vip -> claims(vip).isEmpty()), SECOND);
     }
 
     @Test
     void cutOffControllerKeepsTheLearnedFlowUntilItHasTheNewOwner() {
         cluster.isolate(N3);
         cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
-        cluster.healNetwork();
-        sim.run(SECOND);
         sim.forget();
+        cluster.healNetwork();
         sim.run(SECOND);
         assertTrue(
                 claims(OF_N3).stream().anyMatch(claim -> claim.destination().equals(cluster.mac(N3))),

@@ -317,7 +317,7 @@ final class Forwarder {
                     return kernel.get().map(view -> routes.map(view::withRoutes).orElse(view));
                 },
                 neighbours::sendRequests,
-                kernel::updateNeighbour,
+                kernel::updateNeighbours,
                 groups -> {
                     limits.reconcile();
                     kernel.join(groups);

@@ -1,11 +1,13 @@
 package io.quorumlb.node.runtime;
 
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.ovs.neighbour.AddressProbe;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +20,13 @@ final class KernelLinkProbe implements LinkProbe {
     private static final Logger LOG = LoggerFactory.getLogger(KernelLinkProbe.class);
 
     /** Three requests, as in RFC 5227. Its seconds of waiting would stall a write, and a host on a wired link answers within milliseconds. */
-    private static final int ROUNDS = 3;
+    private static final List<Duration> ROUNDS = Collections.nCopies(3, Duration.ofMillis(100));
 
-    private static final Duration ROUND = Duration.ofMillis(100);
+    /** The rounds for several addresses, which would otherwise exceed the ARP rate limit of a switch port. */
+    private static final List<Duration> SLOW_ROUNDS = List.of(Duration.ofMillis(1050), Duration.ofMillis(100));
+
+    /** With more addresses of one family, a single round may exceed that limit. */
+    private static final int SLOW_ADDRESSES_MAX = 10;
 
     /** Bounds the threads, sockets and broadcasts. */
     private static final int CONCURRENT_MAX = 16;
@@ -40,9 +46,17 @@ final class KernelLinkProbe implements LinkProbe {
         }
     }
 
+    private static List<Duration> rounds(List<NeighbourRequest> requests) {
+        long ipv4 = requests.stream()
+                .filter(request -> request.target().family() == IpFamily.IPV4)
+                .count();
+        long most = Math.max(ipv4, requests.size() - ipv4);
+        return most > 1 && most <= SLOW_ADDRESSES_MAX ? SLOW_ROUNDS : ROUNDS;
+    }
+
     private static Optional<List<NeighbourUpdate>> probe(List<NeighbourRequest> requests) {
         try {
-            return Optional.of(AddressProbe.probe(requests.getFirst().interfaceName(), requests, ROUNDS, ROUND));
+            return Optional.of(AddressProbe.probe(requests.getFirst().interfaceName(), requests, rounds(requests)));
         } catch (IOException e) {
             LOG.warn("cannot probe new addresses problem=\"{}\"", e.getMessage());
             return Optional.empty();

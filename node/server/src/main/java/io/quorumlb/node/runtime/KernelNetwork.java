@@ -219,13 +219,21 @@ final class KernelNetwork implements Supplier<Optional<NetworkView>>, AutoClosea
     }
 
     /**
-     * Writes a neighbour entry so that the kernel uses the same MAC address as the switch. Each distinct error is
+     * Writes neighbour entries so that the kernel uses the same MAC addresses as the switch. Each distinct error is
      * logged once.
      */
-    void updateNeighbour(NeighbourEntry entry) {
+    void updateNeighbours(List<NeighbourEntry> entries) {
         try {
-            if (mayWrite(entry)) {
-                Neighbours.write(entry);
+            List<NeighbourEntry> renewed = new ArrayList<>();
+            for (NeighbourEntry entry : entries) {
+                if (entry.lifetime() == NeighbourEntry.Lifetime.RENEWED) {
+                    renewed.add(entry);
+                } else if (mayWrite(entry)) {
+                    Neighbours.write(entry);
+                }
+            }
+            if (!renewed.isEmpty()) {
+                Neighbours.renew(renewed);
             }
             logIfChanged(
                     lastWriteError, "updating neighbour entries works again", "cannot update neighbour entries", "");

@@ -102,7 +102,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
      * @param datapath the switch
      * @param network reads interfaces and neighbours; blocks; empty if they cannot be read
      * @param neighbourRequests sends ARP/ND requests and returns those that it could not send; blocks only briefly
-     * @param corrections writes a kernel neighbour entry; blocks
+     * @param corrections writes kernel neighbour entries; blocks
      * @param groups sets the kernel's multicast groups; blocks
      * @param redirects sets the tc filters of a shared link; blocks
      * @param announcer announces and withdraws routes; blocks
@@ -119,7 +119,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
             Datapath datapath,
             Supplier<Optional<NetworkView>> network,
             UnaryOperator<List<NeighbourRequest>> neighbourRequests,
-            Consumer<NeighbourEntry> corrections,
+            Consumer<List<NeighbourEntry>> corrections,
             Consumer<NodeEffect.JoinGroups> groups,
             Consumer<NodeEffect.RedirectAddresses> redirects,
             Announcer announcer,
@@ -137,7 +137,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                 Datapath datapath,
                 Supplier<Optional<NetworkView>> network,
                 UnaryOperator<List<NeighbourRequest>> neighbourRequests,
-                Consumer<NeighbourEntry> corrections,
+                Consumer<List<NeighbourEntry>> corrections,
                 Consumer<NodeEffect.JoinGroups> groups,
                 Announcer announcer,
                 Consumer<SortedMap<NodeId, IpAddress>> nodes) {
@@ -478,7 +478,7 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
         if (corrections.tryAcquire()) {
             spawn(correction, () -> {
                 try {
-                    ports.corrections().accept(correction.entry());
+                    ports.corrections().accept(correction.entries());
                 } finally {
                     corrections.release();
                 }

@@ -84,7 +84,7 @@ final class SingleNodeLoop implements AutoCloseable {
                         datapath,
                         kernel,
                         neighbours::sendRequests,
-                        kernel::updateNeighbour,
+                        kernel::updateNeighbours,
                         kernel::join,
                         new NoRoutes(),
                         _ -> {}),

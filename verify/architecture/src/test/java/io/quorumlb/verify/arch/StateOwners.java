@@ -48,7 +48,8 @@ final class StateOwners {
         owners("PathScheduler", "PathResults", "EchoRounds").write("setPaths");
         owners("LinkFaults", "Isolation").write("setLinkChecks");
         owners("AddressRedirects").write("setRedirects");
-        owners("NeighbourResolution", "AddressClaims").write("setNeighbours");
+        owners("NeighbourResolution", "NeighbourRequests", "AddressClaims", "KernelEntries", "ArpBudget")
+                .write("setNeighbours");
 
         // The leader's tasks.
         owners(
@@ -97,7 +98,7 @@ final class StateOwners {
         owners("PeerPathProbe").write("setPeerPaths");
         owners("SuspectedSwitches").write("setSuspectedSwitches");
         owners("GatewayArp").write("setAdvertisements", "setArpRefresh", "clearAdvertisements");
-        owners("VipClaims").write("setNextVipClaims");
+        owners("VipClaims").write("setVipClaims");
         owners("ProvisionalTakeover", "ProbeRounds", "Baselines", "HeldAddresses", "StandaloneMode", "EmergencyTables")
                 .write("setTakeover");
         owners("RouteAnnouncement").write("setAnnouncement");

@@ -6,6 +6,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.gateway.state.ArpRefreshState;
 import io.quorumlb.node.core.gateway.state.GatewayArpState;
 import io.quorumlb.node.core.memo.DecisionInputs;
+import io.quorumlb.node.core.network.ArpBudget;
 import io.quorumlb.node.core.network.MulticastGroups;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.ranking.state.NodeStability;
@@ -20,12 +21,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /**
- * Sends gratuitous ARP and unsolicited neighbour advertisements for the gateway addresses and VIPs that this node owns.
+ * Sends the {@link Advertisement}s for the gateway addresses and VIPs that this node owns.
  * It does so only once its switch is verified to respond for them, and only while its Raft log is current.
  *
  * <p>Advertisements repeat for some seconds, because frames get lost and hosts may ignore a second change within one
@@ -33,30 +33,26 @@ import java.util.function.Supplier;
  * recovers, for a VIP when any node recovers or a partition heals, and for both when a conflict or a
  * provisional takeover ends.
  *
- * <p>Afterwards a confirmed owner repeats each advertisement once a minute, for hosts that missed it or have since learned
- * a wrong MAC address. The addresses take turns at equal intervals, because network switches limit the rate of ARP.
+ * <p>Afterwards a confirmed owner repeats each form once a minute, for hosts that missed it or have since learned
+ * a wrong MAC address. The addresses take turns at equal intervals, and with many of them a cycle takes longer.
  */
 public final class GatewayArp {
-    private static final List<Duration> SEND_OFFSETS = List.of(
-            Duration.ZERO,
-            Duration.ofMillis(100),
-            Duration.ofMillis(300),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(3),
-            Duration.ofSeconds(10));
+    private static final List<Advertisement> FORMS = List.of(Advertisement.values());
 
-    private static final Duration REFRESH_PERIOD = Duration.ofMinutes(1);
+    /** Each cycle through the addresses sends one form. */
+    private static final Duration REFRESH_CYCLE = Duration.ofMinutes(1).dividedBy(FORMS.size());
+
+    private static final Duration REFRESH_SPACING_MIN = Duration.ofSeconds(2);
 
     /** Repeats have no timer of their own, and wait for the next tick. A longer delay postpones the cycle, to avoid a burst. */
     private static final Duration REFRESH_DELAY_MAX = Duration.ofSeconds(1);
 
     private final StepContext step;
-    private final SortedMap<IpAddress, GatewayArpState> next = new TreeMap<>();
-    private final SortedMap<Integer, List<AddressFrame>> framesByPort = new TreeMap<>();
-    private Optional<MonotonicTime> nextDue = Optional.empty();
+    private final AdvertisementSchedule schedule;
 
     private GatewayArp(StepContext step) {
         this.step = step;
+        this.schedule = new AdvertisementSchedule(step);
     }
 
     public static void tick(StepContext step) {
@@ -84,7 +80,7 @@ public final class GatewayArp {
                 new GatewayArp(step).advertise(verified, confirmed, inputs);
             }
             if (isRefreshDue(step) && isOwnershipConfirmed(step) && !isBehindAPeer(step)) {
-                new GatewayArp(step).refresh(verified);
+                refresh(step, verified);
             }
         });
     }
@@ -105,7 +101,8 @@ public final class GatewayArp {
     /** Returns true while the advertisements after a peer's provisional takeover are due. They need no leader. */
     private static boolean followsTakeover(StepContext step) {
         return takeoverEndedAt(step)
-                .filter(at -> !step.now.reached(at.plus(SEND_OFFSETS.getLast()).plus(REFRESH_DELAY_MAX)))
+                .filter(at ->
+                        !step.now.reached(at.plus(AdvertisementSchedule.LENGTH).plus(REFRESH_DELAY_MAX)))
                 .isPresent();
     }
 
@@ -126,32 +123,36 @@ public final class GatewayArp {
     }
 
     private static Duration refreshSpacing(StepContext step) {
-        return Duration.ofNanos(
-                REFRESH_PERIOD.toNanos() / step.gateways().advertisements().size());
+        Duration even = Duration.ofNanos(
+                REFRESH_CYCLE.toNanos() / step.gateways().advertisements().size());
+        return even.compareTo(REFRESH_SPACING_MIN) > 0 ? even : REFRESH_SPACING_MIN;
     }
 
-    /** Repeats the advertisements whose turn has come, without visiting the others. */
-    private void refresh(SwitchIntent verified) {
+    /** Repeats the advertisement whose turn has come, without visiting the others. */
+    private static void refresh(StepContext step, SwitchIntent verified) {
         SortedMap<IpAddress, GatewayArpState> owned = step.gateways().advertisements();
-        while (isRefreshDue(step)) {
-            ArpRefreshState before = step.gateways().refresh();
-            IpAddress address =
-                    before.last().flatMap(last -> addressAfter(last, owned)).orElseGet(owned::firstKey);
-            step.log()
-                    .cluster()
-                    .model()
-                    .segmentOf(address)
-                    .map(segment -> verified.segments().get(segment.name()))
-                    .ifPresent(segment -> queue(
-                            segment.port(),
-                            segment.answers(address)
-                                    ? vipFrames(segment.port(), address)
-                                    : AddressFrame.announcements(segment.port().mac(), address)));
-            MonotonicTime due = before.lastDue().plus(refreshSpacing(step));
-            boolean late = step.now.since(due).compareTo(REFRESH_DELAY_MAX) > 0;
-            step.setArpRefresh(new ArpRefreshState(late ? step.now : due, Optional.of(address)));
+        ArpRefreshState before = step.gateways().refresh();
+        Optional<IpAddress> following = before.last().flatMap(last -> addressAfter(last, owned));
+        IpAddress address = following.orElseGet(owned::firstKey);
+        if (ArpBudget.ROUTINE.room(step, address.family()) == 0) {
+            return;
         }
-        send();
+        long cycles = before.cycles() + (before.last().isPresent() && following.isEmpty() ? 1 : 0);
+        step.log()
+                .cluster()
+                .model()
+                .segmentOf(address)
+                .map(segment -> verified.segments().get(segment.name()))
+                .map(SegmentPort::port)
+                .ifPresent(port -> {
+                    List<AddressFrame> frames =
+                            FORMS.get(Math.floorMod(cycles, FORMS.size())).frames(step, port, address);
+                    ArpBudget.spend(step, frames);
+                    step.emit(new NodeEffect.SendFrames(port.number(), frames));
+                });
+        MonotonicTime due = before.lastDue().plus(refreshSpacing(step));
+        boolean late = step.now.since(due).compareTo(REFRESH_DELAY_MAX) > 0;
+        step.setArpRefresh(new ArpRefreshState(late ? step.now : due, Optional.of(address), cycles));
     }
 
     private static Optional<IpAddress> addressAfter(IpAddress last, SortedMap<IpAddress, GatewayArpState> owned) {
@@ -164,13 +165,12 @@ public final class GatewayArp {
     }
 
     private void advertise(SwitchIntent verified, boolean confirmed, DecisionInputs inputs) {
-        advertiseGateways(verified);
         verified.segments().values().forEach(port -> advertiseVips(port, confirmed));
-        send();
-        if (!framesByPort.isEmpty()) {
+        advertiseGateways(verified);
+        if (schedule.send()) {
             MulticastGroups.reconcile(step);
         }
-        step.setAdvertisements(next, inputs, nextDue);
+        step.setAdvertisements(schedule.sequences(), inputs, schedule.nextDue());
     }
 
     private void advertiseGateways(SwitchIntent verified) {
@@ -198,11 +198,7 @@ public final class GatewayArp {
             Port own = port.get().port();
             cluster.addressesOf(gateway).stream()
                     .filter(port.get().gateways()::contains)
-                    .forEach(address -> sendIfDue(
-                            address,
-                            sequence(address, 0, own, restarts),
-                            own,
-                            () -> AddressFrame.announcements(own.mac(), address)));
+                    .forEach(address -> schedule.add(address, own, sequence(address, 0, own, restarts), true));
         }
     }
 
@@ -212,13 +208,7 @@ public final class GatewayArp {
             if (!port.answers(vip) || !step.log().cluster().ownership().isCurrent(vip, installed.revision())) {
                 return;
             }
-            GatewayArpState sequence = sequence(vip, installed.revision(), port.port(), restarts);
-            // A failover must not wait for an election that follows it.
-            if (confirmed || sequence.sent() == 0) {
-                sendIfDue(vip, sequence, port.port(), () -> vipFrames(port.port(), vip));
-            } else {
-                next.put(vip, sequence);
-            }
+            schedule.add(vip, port.port(), sequence(vip, installed.revision(), port.port(), restarts), confirmed);
         });
     }
 
@@ -236,46 +226,14 @@ public final class GatewayArp {
         return restarts;
     }
 
-    /** Returns the announcements of a VIP. On a shared link the node's own host may be a client too, and it does not receive its own broadcasts. */
-    public static List<AddressFrame> vipFrames(Port port, IpAddress vip) {
-        List<AddressFrame> frames = new ArrayList<>(AddressFrame.vipAnnouncements(port.mac(), vip));
-        if (port.shared()) {
-            frames.add(AddressFrame.vipAnnouncementToSelf(port.mac(), vip));
-        }
-        return frames;
-    }
-
     /** Returns the sequence in progress, or a new one if there is none or it began before one of the restart times. */
     private GatewayArpState sequence(IpAddress address, long revision, Port port, List<MonotonicTime> restarts) {
-        return Optional.ofNullable(step.gateways().advertisements().get(address))
-                .filter(present -> present.revision() == revision
-                        && present.mac().equals(port.mac())
-                        && restarts.stream().allMatch(present.since()::reached))
-                .orElseGet(() -> new GatewayArpState(step.now, 0, revision, port.mac()));
-    }
-
-    private void sendIfDue(
-            IpAddress address, GatewayArpState sequence, Port port, Supplier<List<AddressFrame>> frames) {
-        GatewayArpState after = sequence;
-        if (due(sequence).filter(step.now::reached).isPresent()) {
-            queue(port, frames.get());
-            after = new GatewayArpState(sequence.since(), sequence.sent() + 1, sequence.revision(), sequence.mac());
-        }
-        next.put(address, after);
-        due(after).ifPresent(at -> nextDue = nextDue.filter(at::reached).or(() -> Optional.of(at)));
-    }
-
-    private void queue(Port port, List<AddressFrame> frames) {
-        framesByPort.computeIfAbsent(port.number(), _ -> new ArrayList<>()).addAll(frames);
-    }
-
-    private void send() {
-        framesByPort.forEach((port, frames) -> step.emit(new NodeEffect.SendFrames(port, frames)));
-    }
-
-    private static Optional<MonotonicTime> due(GatewayArpState sequence) {
-        return sequence.sent() < SEND_OFFSETS.size()
-                ? Optional.of(sequence.since().plus(SEND_OFFSETS.get(sequence.sent())))
-                : Optional.empty();
+        Optional<GatewayArpState> known = Optional.ofNullable(
+                        step.gateways().advertisements().get(address))
+                .filter(present ->
+                        present.revision() == revision && present.mac().equals(port.mac()));
+        return known.filter(present -> restarts.stream().allMatch(present.since()::reached))
+                .orElseGet(() ->
+                        new GatewayArpState(step.now, 0, revision, port.mac(), known.isEmpty(), OptionalInt.empty()));
     }
 }

@@ -75,7 +75,11 @@ public final class ProbeResults {
             after = after.withQueue(after.queue().withoutFirst());
             if (end.isPresent()) {
                 if (!end.get().result().success() && monitor.sendsProbes()) {
-                    NeighbourResolution.onProbeFailed(step, memberId);
+                    if (after.lastResult().isEmpty() || (after.up() && !after.failing())) {
+                        NeighbourResolution.onFirstProbeFailed(step, memberId);
+                    } else if (!end.get().result().hostResponded()) {
+                        NeighbourResolution.onProbeUnanswered(step, memberId);
+                    }
                 }
                 after = onResultCounted(step, memberId, monitor, after, count(step, memberId, after, end.get()));
             }

@@ -14,6 +14,7 @@ import io.quorumlb.node.core.health.state.ProbeBacklog;
 import io.quorumlb.node.core.health.state.ProbeSchedule;
 import io.quorumlb.node.core.health.state.ProbeTarget;
 import io.quorumlb.node.core.memo.Deadlines;
+import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.path.PathResults;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -252,10 +253,10 @@ public final class ProbeScheduler {
     private static void start(
             StepContext step, Member member, HealthMonitor monitor, ProbeRoute route, MemberProbe started) {
         step.putProbe(member.id(), started);
-        if (monitor.sendsProbes()) {
+        if (monitor.sendsProbes() && !NeighbourResolution.withholdsProbes(step, member)) {
             step.emit(new NodeEffect.Probe(target(step, member, monitor, route, started)));
         } else {
-            checkNeighbourInstead(step, member, started);
+            checkNeighbourInstead(step, member, monitor, started);
         }
     }
 
@@ -274,14 +275,19 @@ public final class ProbeScheduler {
                 ClosedPorts.toProbe(cluster.model(), member, started));
     }
 
-    /** A monitor that sends no probes takes its result from ARP or ND. */
-    private static void checkNeighbourInstead(StepContext step, Member member, MemberProbe started) {
+    /** A check without a probe takes its result from ARP or ND. A withheld probe is retried soon. */
+    private static void checkNeighbourInstead(
+            StepContext step, Member member, HealthMonitor monitor, MemberProbe started) {
         long number = started.queue().lastNumber();
+        MonotonicTime next =
+                monitor.sendsProbes() ? started.next().min(step.now.plus(monitor.fastInterval())) : started.next();
         NeighbourCheck.result(step, member)
                 .ifPresentOrElse(
                         result -> ProbeResults.onProbeFinished(step, member.id(), number, result),
                         () -> step.putProbe(
-                                member.id(), started.withQueue(started.queue().without(number))));
+                                member.id(),
+                                started.withQueue(started.queue().without(number))
+                                        .withNext(next)));
     }
 
     private static Optional<ProbeRoute> route(StepContext step, Member member) {

@@ -1,10 +1,13 @@
 package io.quorumlb.node.core.network;
 
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.network.state.KnownNeighbours.Move;
 import io.quorumlb.node.core.network.state.Neighbour;
 import io.quorumlb.node.core.network.state.Neighbour.Claim;
 import io.quorumlb.node.core.network.state.Neighbour.Polling;
+import io.quorumlb.node.core.network.state.Neighbour.Priority;
 import io.quorumlb.node.core.network.state.Neighbour.Problem;
+import io.quorumlb.node.core.network.state.Neighbour.Role;
 import io.quorumlb.node.core.network.state.Neighbour.Source;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.network.state.NetworkView;
@@ -31,7 +34,7 @@ import java.util.TreeMap;
  * without gratuitous ARP, and an address that two hosts claim stays where it is.
  */
 public final class AddressClaims {
-    /** The kernel's entry is used only if the neighbour has not responded to this node for this long. */
+    /** The kernel's entry is used only if the neighbour ignores requests, and has not responded for this long. */
     private static final Duration KERNEL_FALLBACK_AFTER = Duration.ofSeconds(30);
 
     /** A claim expires if it is not repeated within this time. */
@@ -40,12 +43,16 @@ public final class AddressClaims {
     /** If a request is evaluated this late, its responses may still be queued. */
     private static final Duration LATE = Duration.ofSeconds(1);
 
+    /** The time that a host with a failed probe still gets to respond, once another host has. */
+    private static final Duration SUSPECT_GRACE = Duration.ofMillis(200);
+
     private static final int CONFLICT_THRESHOLD = 2;
 
     private AddressClaims() {}
 
     public static void onUpdates(StepContext step, List<NeighbourUpdate> updates) {
         SortedMap<NeighbourKey, Neighbour> changed = new TreeMap<>();
+        SortedMap<NeighbourKey, Neighbour> resolved = new TreeMap<>();
         for (NeighbourUpdate update : updates) {
             var key = new NeighbourKey(update.interfaceName(), update.address());
             Neighbour before = step.neighbours().byKey().get(key);
@@ -61,8 +68,13 @@ public final class AddressClaims {
                     case KERNEL -> fromKernel(step, key, known, update.mac());
                 };
                 changed.put(key, after);
+                if (known.awaitsBudget() && after.source() == Source.NETWORK) {
+                    resolved.put(key, after);
+                }
             }
         }
+        // The kernel learns nothing from a response to this node's request, and would send its own for the first probe.
+        KernelEntries.write(step, resolved, Lifetime.RENEWED);
         step.setNeighbours(step.neighbours().with(changed));
     }
 
@@ -111,7 +123,8 @@ public final class AddressClaims {
         }
         boolean isNew = known.claim().filter(rival -> rival.mac().equals(mac)).isEmpty();
         Neighbour claimed = known.with(Optional.of(new Claim(mac, step.now)));
-        return isNew ? claimed.with(claimed.polling().soon(step.now)) : claimed;
+        Polling polling = known.suspect() ? known.polling().evaluatedBy(step.now.plus(SUSPECT_GRACE)) : known.polling();
+        return claimed.with(isNew ? polling.soon(step.now) : polling);
     }
 
     private static Neighbour fromKernel(StepContext step, NeighbourKey key, Neighbour known, MacAddress mac) {
@@ -119,9 +132,10 @@ public final class AddressClaims {
         if (known.learned().isEmpty()) {
             after = known.learned(mac, Source.KERNEL, step.now, Optional.empty());
         } else if (!known.learned().get().equals(mac)) {
-            boolean hostSilent = known.confirmed()
-                    .filter(at -> step.now.since(at).compareTo(KERNEL_FALLBACK_AFTER) < 0)
-                    .isEmpty();
+            boolean hostSilent = known.polling().unanswered() > 0
+                    && known.confirmed()
+                            .filter(at -> step.now.since(at).compareTo(KERNEL_FALLBACK_AFTER) < 0)
+                            .isEmpty();
             after = hostSilent
                     ? replaceMac(step, key, known, mac, Source.KERNEL, Optional.empty())
                     : known.with(known.polling().soon(step.now));
@@ -148,7 +162,7 @@ public final class AddressClaims {
                         new NeighbourEntry(key.interfaceName(), key.address(), mac, hold))));
     }
 
-    /** Skips the evaluation of requests that were never sent. The next request follows on schedule. */
+    /** Skips the evaluation of requests that were never sent. The next request follows within a period. */
     public static void onRequestsNotSent(StepContext step, List<NeighbourRequest> requests) {
         SortedMap<NeighbourKey, Neighbour> skipped = new TreeMap<>();
         for (NeighbourRequest request : requests) {
@@ -156,7 +170,10 @@ public final class AddressClaims {
             Neighbour known = step.neighbours().byKey().get(key);
             if (known != null) {
                 Polling polling = known.polling();
-                skipped.put(key, known.with(polling.evaluated(polling.unanswered(), polling.contested())));
+                skipped.put(
+                        key,
+                        known.with(polling.evaluated(polling.unanswered(), polling.contested())
+                                .dueBy(step.now.plus(NeighbourRequests.PERIOD))));
             }
         }
         step.setNeighbours(step.neighbours().with(skipped));
@@ -183,6 +200,8 @@ public final class AddressClaims {
         Optional<Claim> rival =
                 known.claim().filter(other -> step.now.since(other.receivedAt()).compareTo(CLAIM_EXPIRY) < 0);
         if (!present && rival.filter(other -> claims(other, known)).isPresent()) {
+            known.learned()
+                    .ifPresent(from -> recordMove(step, key, from, rival.get().mac()));
             Neighbour moved = replaceMac(
                     step,
                     key,
@@ -194,7 +213,18 @@ public final class AddressClaims {
         }
         int unanswered = present ? 0 : known.polling().unanswered() + 1;
         int contested = present && known.claimantResponded() ? known.polling().contested() + 1 : 0;
-        Neighbour after = known.with(rival).with(known.polling().evaluated(unanswered, contested));
+        Polling polling = known.polling().evaluated(unanswered, contested);
+        if (!present || rival.isPresent()) {
+            polling = polling.dueBy(polling.requestedAt().orElse(at).plus(NeighbourRequests.PERIOD));
+        }
+        // Without probes, only further requests show that a host has died.
+        if (known.role() == Role.POLLED
+                && known.confirmed().isPresent()
+                && !present
+                && unanswered < Neighbour.SILENT_AFTER) {
+            polling = polling.with(Priority.URGENT);
+        }
+        Neighbour after = known.with(rival).with(polling);
         if (contested >= CONFLICT_THRESHOLD) {
             return markConflict(step, key, after);
         }
@@ -206,6 +236,44 @@ public final class AddressClaims {
             correctKernel(step, key, after);
         }
         return rival.isEmpty() && after.problem() == Problem.CONFLICT ? after.with(Problem.NONE) : after;
+    }
+
+    private static void recordMove(StepContext step, NeighbourKey key, MacAddress from, MacAddress to) {
+        boolean repeated = recentMove(step)
+                .filter(last -> !last.key().equals(key)
+                        && last.from().equals(from)
+                        && last.to().equals(to))
+                .isPresent();
+        step.setNeighbours(step.neighbours().withLastMove(Optional.of(new Move(key, from, to, step.now, repeated))));
+    }
+
+    private static Optional<Move> recentMove(StepContext step) {
+        return step.neighbours()
+                .lastMove()
+                .filter(move -> !step.now.reached(move.at().plus(CLAIM_EXPIRY)));
+    }
+
+    /**
+     * Follows a host with many addresses faster than the budget allows. Once two addresses have made the same move, it
+     * is assumed for the others of that MAC address whose probes fail too. Their due requests verify it.
+     *
+     * @param waiting the neighbours with a failed probe or a claim whose requests wait for the budget
+     */
+    static void followHost(StepContext step, SortedMap<NeighbourKey, Neighbour> waiting) {
+        recentMove(step).filter(Move::repeated).ifPresent(move -> {
+            SortedMap<NeighbourKey, Neighbour> moved = new TreeMap<>();
+            waiting.forEach((key, known) -> {
+                if (key.interfaceName().equals(move.key().interfaceName())
+                        && known.learned().equals(Optional.of(move.from()))
+                        && known.claim()
+                                .map(rival -> rival.mac().equals(move.to()))
+                                .orElse(true)) {
+                    moved.put(key, adopt(step, key, known, move.to(), Source.NETWORK, Optional.empty()));
+                }
+            });
+            KernelEntries.write(step, moved, Lifetime.DYNAMIC);
+            step.setNeighbours(step.neighbours().with(moved));
+        });
     }
 
     /** The kernel's table is read at the polling period too, so every read may fall into the wait for a response. */
@@ -222,11 +290,25 @@ public final class AddressClaims {
     private static boolean claims(Claim rival, Neighbour known) {
         return known.polling()
                 .requestedAt()
-                .filter(asked -> asked.since(rival.receivedAt()).compareTo(NeighbourResolution.PERIOD) < 0)
+                .filter(asked -> asked.since(rival.receivedAt()).compareTo(NeighbourRequests.PERIOD) < 0)
                 .isPresent();
     }
 
     private static Neighbour replaceMac(
+            StepContext step,
+            NeighbourKey key,
+            Neighbour known,
+            MacAddress mac,
+            Source from,
+            Optional<MonotonicTime> confirmedAt) {
+        Neighbour moved = adopt(step, key, known, mac, from, confirmedAt);
+        if (from == Source.NETWORK) {
+            updateKernel(step, key, moved);
+        }
+        return moved;
+    }
+
+    private static Neighbour adopt(
             StepContext step,
             NeighbourKey key,
             Neighbour known,
@@ -243,12 +325,8 @@ public final class AddressClaims {
                 mac,
                 from);
         step.setNeighbours(step.neighbours().changed());
-        Neighbour moved = checkStaticMac(
+        return checkStaticMac(
                 step, key, known.learned(mac, from, step.now, confirmedAt).with(Problem.NONE));
-        if (from == Source.NETWORK) {
-            updateKernel(step, key, moved);
-        }
-        return moved;
     }
 
     private static Neighbour markConflict(StepContext step, NeighbourKey key, Neighbour known) {

@@ -8,7 +8,6 @@ import io.quorumlb.node.core.network.state.LinkCheck;
 import io.quorumlb.node.core.network.state.LinkTarget;
 import io.quorumlb.node.core.network.state.Neighbour;
 import io.quorumlb.node.core.network.state.NeighbourKey;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.NeighbourRequest;
@@ -94,15 +93,24 @@ public final class Isolation {
         }
         LinkCheck link = check.get();
         LinkTarget target = link.target();
-        List<NeighbourRequest> requests = Stream.concat(references(target), respondingNeighbours(target))
+        List<NeighbourRequest> all = Stream.concat(references(target), respondingNeighbours(target))
                 .distinct()
                 .flatMap(host -> NeighbourResolution.request(step, LinkTargets.key(target, host)).stream())
                 .toList();
-        if (hasReferences(link) && !requests.isEmpty()) {
-            step.emit(new NodeEffect.ResolveNeighbours(requests));
-            step.setLinkChecks(step.network()
-                    .links()
-                    .map(other -> other.target().equals(target) ? other.withTestedAt(Optional.of(step.now)) : other));
+        int room = all.stream()
+                .mapToInt(
+                        request -> ArpBudget.ROUTINE.room(step, request.target().family()))
+                .min()
+                .orElse(0);
+        if (hasReferences(link) && room > 0) {
+            ArpBudget.send(step, all.subList(0, Math.min(room, all.size())));
+            // The silence of only some hosts shows nothing. The link checks then find the isolation.
+            if (room >= all.size()) {
+                step.setLinkChecks(step.network()
+                        .links()
+                        .map(other ->
+                                other.target().equals(target) ? other.withTestedAt(Optional.of(step.now)) : other));
+            }
         }
     }
 

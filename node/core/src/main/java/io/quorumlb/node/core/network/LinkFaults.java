@@ -9,7 +9,6 @@ import io.quorumlb.node.core.network.state.LinkCheck;
 import io.quorumlb.node.core.network.state.LinkChecks;
 import io.quorumlb.node.core.network.state.LinkFault;
 import io.quorumlb.node.core.network.state.LinkTarget;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
@@ -136,9 +135,7 @@ public final class LinkFaults {
                         .isPresent();
         boolean due = evidence.isPresent() || check.quietRounds() == 0 || check.quietRounds() % RETRY_ROUNDS == 1;
         List<NeighbourRequest> requests = due ? LinkTargets.requests(step, check) : List.of();
-        if (!requests.isEmpty()) {
-            step.emit(new NodeEffect.ResolveNeighbours(requests));
-        }
+        ArpBudget.send(step, requests);
         return check.with()
                 .quietRounds(check.quietRounds() + 1)
                 .misses(evidence.isPresent() && !requests.isEmpty() ? check.misses() + 1 : 0)

@@ -4,7 +4,9 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -16,15 +18,13 @@ import io.quorumlb.node.core.network.state.LocalLinks;
 import io.quorumlb.node.core.network.state.MemberMacs;
 import io.quorumlb.node.core.network.state.Neighbour;
 import io.quorumlb.node.core.network.state.Neighbour.Polling;
+import io.quorumlb.node.core.network.state.Neighbour.Role;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.network.state.NeighbourMacs;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
-import io.quorumlb.node.core.time.PhasedSchedule;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -34,27 +34,23 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Resolves the MAC addresses of members and next hops with ARP and ND. Each address is polled periodically, and at once
- * after a failed probe or a competing claim. {@link AddressClaims} evaluates the responses.
+ * Resolves the MAC addresses of members and next hops with ARP and ND. This class keeps the list of addresses,
+ * {@link NeighbourRequests} sends the requests, and {@link AddressClaims} evaluates the responses.
  */
 public final class NeighbourResolution {
-    /** The polling period per address. It grows if there are very many addresses. */
-    static final Duration PERIOD = Duration.ofSeconds(1);
-
-    /** A live host responds within this time. */
-    static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(500);
-
     private static final Duration SCAN_PERIOD = Duration.ofMillis(20);
-    /** Limits requests to 500 per second, with a burst of 500. */
-    private static final Duration REQUEST_SPACING = Duration.ofMillis(2);
 
-    private static final int REQUEST_BURST = 500;
+    /** A probe that fails within this time of a change leaves enough of 2 s for the resolution. */
+    private static final Duration PROBE_DELAY_MAX = Duration.ofMillis(1500);
 
-    /** This many neighbours are polled together, so that the node does not wake up for each. */
-    private static final int GROUP = 32;
+    /** The kernel sends a request per second for each unknown address that a probe needs, outside the budget. */
+    private static final int KERNEL_REQUESTS_MAX = 4;
+
+    private static final int LASTING_KERNEL_REQUESTS_MAX = 2;
 
     private NeighbourResolution() {}
 
@@ -72,14 +68,16 @@ public final class NeighbourResolution {
             AddressClaims.applyStaticMacs(step, required);
             step.setNeighbours(step.neighbours().at(sources, required));
             step.network().view().ifPresent(view -> AddressClaims.onKernelTable(step, view));
+            NeighbourRequests.markBulk(step);
         }
+        KernelEntries.tick(step);
         if (!step.now.reached(step.neighbours().due())
                 || !step.now.reached(step.neighbours().nextScan())) {
             return;
         }
         step.setNeighbours(step.neighbours().withNextScan(step.now.plus(SCAN_PERIOD)));
         AddressClaims.evaluate(step);
-        sendRequests(step);
+        NeighbourRequests.send(step);
     }
 
     /** Visits only the pools that have changed since the last sources. */
@@ -141,7 +139,8 @@ public final class NeighbourResolution {
         step.settings()
                 .nextHops()
                 .values()
-                .forEach(router -> require(step, required, new NeighbourKey(uplink, router), Optional.empty()));
+                .forEach(router ->
+                        require(step, required, new NeighbourKey(uplink, router), Role.ROUTER, Optional.empty()));
         for (Segment segment : step.log().cluster().model().segments().values()) {
             Attachment attachment = step.settings().segments().get(segment.name());
             if (attachment != null) {
@@ -151,6 +150,7 @@ public final class NeighbourResolution {
                                 step,
                                 required,
                                 new NeighbourKey(attachment.interfaceName(), router),
+                                Role.ROUTER,
                                 Optional.empty()));
             }
         }
@@ -158,12 +158,28 @@ public final class NeighbourResolution {
                 .filter(member ->
                         !member.retired() || OutgoingMembers.contains(step.log().cluster(), member))
                 .forEach(member -> key(sources.cluster().model(), sources.links(), member)
-                        .ifPresent(key -> require(step, required, key, member.staticMac())));
+                        .ifPresent(key -> require(
+                                step, required, key, role(sources.cluster().model(), member), member.staticMac())));
         Stream.concat(
                         sources.deleted().results().values().stream().flatMap(pool -> pool.addresses().stream()),
                         sources.gateways().stream())
-                .forEach(key -> require(step, required, key, Optional.empty()));
+                .forEach(key -> require(step, required, key, Role.POLLED, Optional.empty()));
         return required;
+    }
+
+    /** A UDP probe may pass without a response. */
+    private static Role role(Model model, Member member) {
+        return model.pools()
+                .find(member.poolId())
+                .map(Pool::monitor)
+                .filter(monitor -> monitor.sendsProbes()
+                        && !(monitor.check() instanceof MonitorCheck.Udp)
+                        && monitor.probeTarget(member.key())
+                                .address()
+                                .equals(member.key().address())
+                        && monitor.interval().plus(monitor.timeout()).compareTo(PROBE_DELAY_MAX) <= 0)
+                .map(_ -> Role.PROBED)
+                .orElse(Role.POLLED);
     }
 
     /** Returns the neighbours of a pool's deleted members, if it has any. A restarted node must resolve these too. */
@@ -197,12 +213,19 @@ public final class NeighbourResolution {
             StepContext step,
             SortedMap<NeighbourKey, Neighbour> required,
             NeighbourKey key,
+            Role role,
             Optional<MacAddress> configured) {
         Optional<Neighbour> listed = Optional.ofNullable(required.get(key));
         Neighbour known = Optional.ofNullable(step.neighbours().byKey().get(key))
-                .orElseGet(() -> Neighbour.unknown(Optional.empty(), step.now));
+                .orElseGet(() -> Neighbour.unknown(role, step.now));
         required.put(
-                key, known.configuredAs(listed.flatMap(Neighbour::configured).or(() -> configured)));
+                key,
+                known.with()
+                        .role(listed.map(Neighbour::role)
+                                .filter(other -> other.compareTo(role) < 0)
+                                .orElse(role))
+                        .configured(listed.flatMap(Neighbour::configured).or(() -> configured))
+                        .build());
     }
 
     /**
@@ -220,18 +243,50 @@ public final class NeighbourResolution {
                 .filter(key -> !links.hostMacs().containsKey(key));
     }
 
-    /** Returns true if a member has responded to ARP or ND since the given time. Its router's responses do not count. */
+    /**
+     * Returns true if a member has responded to ARP or ND since the given time, or has not yet been asked and was not
+     * silent before. Its router's responses do not count.
+     */
     public static boolean respondedSince(StepContext step, Member member, MonotonicTime time) {
         return key(step, member)
                 .filter(key -> key.address().equals(member.key().address()))
                 .map(key -> step.neighbours().byKey().get(key))
-                .flatMap(Neighbour::confirmed)
-                .filter(at -> at.reached(time))
+                .filter(known ->
+                        known.confirmed().filter(at -> at.reached(time)).isPresent()
+                                || known.responded()
+                                || (known.learned().isPresent()
+                                        && known.polling().requestedAt().isEmpty()))
                 .isPresent();
     }
 
-    /** Resolves a member's address at once after a failed probe, because the address may have moved. */
-    public static void onProbeFailed(StepContext step, int memberId) {
+    /** Returns true if a member must not be probed, because the kernel would send requests for too many addresses. */
+    public static boolean withholdsProbes(StepContext step, Member member) {
+        int unresolved = step.neighbours().unresolved();
+        return unresolved > LASTING_KERNEL_REQUESTS_MAX
+                && key(step, member)
+                        .map(key -> step.neighbours().byKey().get(key))
+                        .filter(known -> known.awaitsBudget() && (known.isAbsent() || unresolved > KERNEL_REQUESTS_MAX))
+                        .isPresent();
+    }
+
+    /** Resolves a member's address at once after its first failed probe, because the address may have moved. */
+    public static void onFirstProbeFailed(StepContext step, int memberId) {
+        update(step, memberId, known -> {
+            boolean settled = known.responded() && known.claim().isEmpty();
+            Polling polling = settled ? known.polling().evaluated(0, 0) : known.polling();
+            return known.withSuspect(true).with(polling.soon(step.now));
+        });
+    }
+
+    /** Makes a routine request due after a further probe without a response. */
+    public static void onProbeUnanswered(StepContext step, int memberId) {
+        update(
+                step,
+                memberId,
+                known -> known.withSuspect(true).with(known.polling().dueBy(step.now)));
+    }
+
+    private static void update(StepContext step, int memberId, UnaryOperator<Neighbour> change) {
         step.log()
                 .cluster()
                 .model()
@@ -240,49 +295,12 @@ public final class NeighbourResolution {
                 .flatMap(member -> key(step, member))
                 .ifPresent(key -> {
                     Neighbour known = step.neighbours().byKey().get(key);
-                    if (known != null && !step.now.reached(known.polling().next())) {
+                    if (known != null && !change.apply(known).equals(known)) {
                         SortedMap<NeighbourKey, Neighbour> one = new TreeMap<>();
-                        one.put(key, known.with(known.polling().soon(step.now)));
+                        one.put(key, change.apply(known));
                         step.setNeighbours(step.neighbours().with(one));
                     }
                 });
-    }
-
-    private static void sendRequests(StepContext step) {
-        Duration period = period(step.neighbours().byKey().size());
-        SortedMap<NeighbourKey, Neighbour> requested = new TreeMap<>();
-        List<NeighbourRequest> requests = new ArrayList<>();
-        MonotonicTime due = step.now.plus(PERIOD);
-        int position = 0;
-        for (var entry : step.neighbours().byKey().entrySet()) {
-            int group = position++ / GROUP;
-            Polling polling = entry.getValue().polling();
-            if (polling.evaluateAt().isPresent()
-                    || !step.now.reached(polling.next())
-                    || !step.neighbours().requestBudget().permits(step.now, REQUEST_SPACING, REQUEST_BURST)) {
-                due = due.min(polling.due());
-                continue;
-            }
-            request(step, entry.getKey()).ifPresent(request -> {
-                requests.add(request);
-                MonotonicTime next =
-                        PhasedSchedule.next(step.now, step.settings().self().value() + "/" + group, period);
-                requested.put(
-                        entry.getKey(), entry.getValue().with(polling.requestSent(step.now, RESPONSE_TIMEOUT, next)));
-                step.setNeighbours(step.neighbours()
-                        .withRequestBudget(step.neighbours().requestBudget().spent(step.now, REQUEST_SPACING)));
-            });
-        }
-        step.setNeighbours(step.neighbours().withDue(due).with(requested));
-        if (!requests.isEmpty()) {
-            step.emit(new NodeEffect.ResolveNeighbours(requests));
-        }
-    }
-
-    /** Returns the polling period for the given number of addresses. */
-    public static Duration period(int addresses) {
-        Duration needed = REQUEST_SPACING.multipliedBy(addresses);
-        return needed.compareTo(PERIOD) > 0 ? needed : PERIOD;
     }
 
     /** Returns the request for an address; empty while the node has no address of that family on the interface. */

@@ -252,8 +252,16 @@ public sealed interface NodeEffect {
         }
     }
 
-    /** Sets the kernel's neighbour entry to the MAC address that the switch uses. */
-    record CorrectNeighbour(NeighbourEntry entry) implements NodeEffect {}
+    /** Sets entries of the kernel's neighbour table to the MAC addresses that the switch uses. */
+    record CorrectNeighbour(List<NeighbourEntry> entries) implements NodeEffect {
+        public CorrectNeighbour {
+            entries = List.copyOf(entries);
+        }
+
+        public CorrectNeighbour(NeighbourEntry entry) {
+            this(List.of(entry));
+        }
+    }
 
     /** Keeps an interface in exactly these solicited-node groups, besides those of its own addresses. */
     record JoinGroups(String interfaceName, SortedSet<Ipv6Address> groups) implements NodeEffect {

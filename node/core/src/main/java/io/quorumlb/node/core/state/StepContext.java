@@ -13,6 +13,7 @@ import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.gateway.state.ArpRefreshState;
 import io.quorumlb.node.core.gateway.state.GatewayArpState;
 import io.quorumlb.node.core.gateway.state.GatewayState;
+import io.quorumlb.node.core.gateway.state.VipClaimState;
 import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.health.state.BlindObserver;
@@ -475,8 +476,8 @@ public final class StepContext {
         gateways = gateways.withNextCheck(next);
     }
 
-    public void setNextVipClaims(MonotonicTime next) {
-        gateways = gateways.withNextClaims(next);
+    public void setVipClaims(VipClaimState next) {
+        gateways = gateways.withClaims(next);
     }
 
     public void setOwnedVips(VipOwnerState next) {

@@ -3,12 +3,14 @@ package io.quorumlb.node.core.takeover;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.network.ArpBudget;
 import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.takeover.state.Baseline;
 import io.quorumlb.node.core.takeover.state.ProbeRound;
 import io.quorumlb.node.core.takeover.state.SegmentAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -38,9 +40,23 @@ final class Baselines {
         if (!areNeeded(step)) {
             return List.of();
         }
-        return targets(step).stream()
-                .filter(target -> step.now.reached(of(step, target.baseline()).next()))
-                .toList();
+        List<SegmentAddress> due = new ArrayList<>();
+        for (SegmentAddress target : targets(step)) {
+            if (!step.now.reached(of(step, target.baseline()).next())) {
+                continue;
+            }
+            // A round also sends a request to the router.
+            if (ArpBudget.URGENT.room(step, target.address().family()) < 2) {
+                step.setTakeover(step.takeover().withNextBaselineCheck(step.now));
+                break;
+            }
+            ArpBudget.spend(step, target.address().family());
+            if (due.isEmpty()) {
+                ArpBudget.spend(step, target.address().family());
+            }
+            due.add(target);
+        }
+        return due;
     }
 
     /** Only voters take over, so the number of probes grows with the nodes and not with their square. */

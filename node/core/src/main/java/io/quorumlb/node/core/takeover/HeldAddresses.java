@@ -3,7 +3,8 @@ package io.quorumlb.node.core.takeover;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.SwitchIntents;
-import io.quorumlb.node.core.gateway.GatewayArp;
+import io.quorumlb.node.core.gateway.Advertisement;
+import io.quorumlb.node.core.network.ArpBudget;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -92,15 +93,22 @@ final class HeldAddresses {
         port.ifPresent(own -> {
             List<AddressFrame> frames = toAnnounce.stream()
                     .filter(target -> target.segment().equals(segment))
-                    .flatMap(target -> (target.isVip()
-                                    ? GatewayArp.vipFrames(own, target.address())
-                                    : AddressFrame.announcements(own.mac(), target.address()))
-                            .stream())
+                    .flatMap(target -> form(step, target).frames(step, own, target.address()).stream())
                     .toList();
             if (!frames.isEmpty()) {
+                ArpBudget.spend(step, frames);
                 step.emit(new NodeEffect.SendFrames(own.number(), frames));
             }
         });
+    }
+
+    /** The forms take turns, so that a round has one frame per address. */
+    private static Advertisement form(StepContext step, SegmentAddress target) {
+        long round = Optional.ofNullable(step.takeover().watched().get(target.address()))
+                .map(known -> known.heldRounds().orElse(0L))
+                .orElse(0L);
+        long turn = ANNOUNCED_ROUNDS.contains(round) ? ANNOUNCED_ROUNDS.indexOf(round) : round / REFRESH_ROUNDS;
+        return Advertisement.values()[Math.floorMod(turn, Advertisement.values().length)];
     }
 
     /** Notes that a peer has ended a takeover, so that this node announces its own addresses again. */

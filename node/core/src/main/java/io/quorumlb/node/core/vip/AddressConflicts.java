@@ -5,15 +5,15 @@ import io.quorumlb.feature.Feature;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.node.core.network.ArpBudget;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.NodeMacs;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.report.state.VipConflict;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.vip.state.VipOwnerState;
-import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.time.Duration;
@@ -32,10 +32,10 @@ import java.util.stream.Stream;
 public final class AddressConflicts {
     private static final Duration ROUND = Duration.ofSeconds(5);
 
-    /** Limits the requests to 200 per second. With more than 1,000 addresses a round takes longer. */
-    private static final Duration BATCH_PERIOD = Duration.ofMillis(100);
+    /** Limits the requests to about 1.4 per second. With more than six addresses a round takes longer. */
+    private static final Duration BATCH_PERIOD = Duration.ofMillis(1400);
 
-    private static final int BATCH = 20;
+    private static final int BATCH = 2;
 
     /** A conflict ends once the other host has ignored this many requests. */
     private static final int SILENT_ROUNDS = 2;
@@ -164,28 +164,35 @@ public final class AddressConflicts {
         if (state.watched().isEmpty() || !step.now.reached(state.nextPoll())) {
             return;
         }
-        if (state.polled().isEmpty()) {
-            state = startRound(step, state);
-        }
         Optional<IpAddress> polled = state.polled();
-        List<NeighbourKey> batch = polled.map(state.watched()::tailMap).orElse(state.watched()).entrySet().stream()
+        List<NeighbourKey> left = polled.map(state.watched()::tailMap).orElse(state.watched()).entrySet().stream()
                 .filter(vip -> !polled.equals(Optional.of(vip.getKey())))
-                .limit(BATCH)
+                .limit(BATCH + 1L)
                 .map(vip -> new NeighbourKey(vip.getValue(), vip.getKey()))
                 .toList();
-        List<NeighbourRequest> requests = batch.stream()
-                .flatMap(key -> NeighbourResolution.request(step, key).stream())
-                .toList();
-        if (!requests.isEmpty()) {
-            step.emit(new NodeEffect.ResolveNeighbours(requests));
+        int room = left.stream()
+                .mapToInt(key -> ArpBudget.ROUTINE.room(step, key.address().family()))
+                .reduce(BATCH, Math::min);
+        if (room == 0) {
+            return;
         }
-        boolean finished = batch.size() < BATCH;
+        if (polled.isEmpty()) {
+            state = startRound(step, state);
+        }
+        List<NeighbourKey> batch = left.subList(0, Math.min(room, left.size()));
+        ArpBudget.send(
+                step,
+                batch.stream()
+                        .flatMap(key -> NeighbourResolution.request(step, key).stream())
+                        .toList());
+        boolean finished = batch.size() == left.size();
+        MonotonicTime next = step.now.plus(BATCH_PERIOD);
         step.setOwnedVips(state.with()
                 .polled(
                         finished
                                 ? Optional.empty()
                                 : Optional.of(batch.getLast().address()))
-                .nextPoll(finished ? state.nextRound() : step.now.plus(BATCH_PERIOD))
+                .nextPoll(finished && state.nextRound().reached(next) ? state.nextRound() : next)
                 .build());
     }
 

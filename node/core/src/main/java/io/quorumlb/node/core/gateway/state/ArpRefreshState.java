@@ -9,5 +9,6 @@ import java.util.Optional;
  *
  * @param lastDue the time at which the last repeat was due
  * @param last its address; empty before the first repeat
+ * @param cycles the number of completed cycles, which selects the form of the advertisements
  */
-public record ArpRefreshState(MonotonicTime lastDue, Optional<IpAddress> last) {}
+public record ArpRefreshState(MonotonicTime lastDue, Optional<IpAddress> last, long cycles) {}

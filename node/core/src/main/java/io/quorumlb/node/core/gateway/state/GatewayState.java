@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * @param nextAdvertisement the time at which the next advertisement is due; empty if all were sent
  * @param refresh the periodic repeats of the advertisements
  * @param nextCheck the timer of the next stability check and plan
- * @param nextClaims the time at which this node next claims its VIPs from its peers
+ * @param claims the claims of this node's VIPs from its peers
  * @param vips this node as an owner of VIPs
  * @param vipFailover the leader's assignment of VIPs
  */
@@ -45,7 +45,7 @@ public record GatewayState(
         Optional<MonotonicTime> nextAdvertisement,
         ArpRefreshState refresh,
         CheckTimer nextCheck,
-        MonotonicTime nextClaims,
+        VipClaimState claims,
         VipOwnerState vips,
         VipFailoverState vipFailover)
         implements GatewayStateBuilder.With {
@@ -68,9 +68,9 @@ public record GatewayState(
                 new TreeMap<>(),
                 DecisionInputs.NOTHING,
                 Optional.empty(),
-                new ArpRefreshState(now, Optional.empty()),
+                new ArpRefreshState(now, Optional.empty(), 0),
                 CheckTimer.at(now),
-                now,
+                VipClaimState.initial(now),
                 VipOwnerState.initial(now),
                 VipFailoverState.initial(now));
     }

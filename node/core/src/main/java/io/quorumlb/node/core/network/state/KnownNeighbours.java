@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The neighbours to which this node sends directly: the members in its segments and its next hops. Packets from other
@@ -21,7 +22,11 @@ import java.util.TreeMap;
  *
  * @param sources the inputs from which the addresses were taken; empty before the first
  * @param byKey the state of each neighbour
- * @param requestBudget the rate limit for ARP and ND requests
+ * @param unresolved the number of neighbours that {@linkplain Neighbour#awaitsBudget await the budget}
+ * @param sent the latest ARP and ND frames of all tasks
+ * @param pace the rate limits of the requests
+ * @param lastMove the latest change of a MAC address
+ * @param nextRenewal the time at which the kernel's entries are next renewed
  * @param nextScan the earliest time of the next scan
  * @param due no request or evaluation is due before this time
  * @param changes the number of MAC address changes since the process started
@@ -31,7 +36,11 @@ import java.util.TreeMap;
 public record KnownNeighbours(
         Optional<Sources> sources,
         SortedMap<NeighbourKey, Neighbour> byKey,
-        TokenBucket requestBudget,
+        int unresolved,
+        RecentFrames sent,
+        Pace pace,
+        Optional<Move> lastMove,
+        MonotonicTime nextRenewal,
         MonotonicTime nextScan,
         MonotonicTime due,
         long changes,
@@ -54,12 +63,34 @@ public record KnownNeighbours(
      */
     public record Deleted(SortedSet<NeighbourKey> addresses, List<Integer> special) {}
 
+    /** The rate limits of the routine requests for routers and for other hosts, and of bulk requests. */
+    public record Pace(TokenBucket routers, TokenBucket hosts, TokenBucket bulk) {}
+
+    /**
+     * A change of a MAC address.
+     *
+     * @param repeated true if the change before it was the same, for another IP address
+     */
+    public record Move(NeighbourKey key, MacAddress from, MacAddress to, MonotonicTime at, boolean repeated) {}
+
     public KnownNeighbours {
         byKey = Collections.unmodifiableSortedMap(byKey);
     }
 
     public static KnownNeighbours none(MonotonicTime now) {
-        return new KnownNeighbours(Optional.empty(), new TreeMap<>(), new TokenBucket(now), now, now, 0, 0);
+        var full = new TokenBucket(now);
+        return new KnownNeighbours(
+                Optional.empty(),
+                new TreeMap<>(),
+                0,
+                RecentFrames.NONE,
+                new Pace(full, full, full),
+                Optional.empty(),
+                now,
+                now,
+                now,
+                0,
+                0);
     }
 
     /** Returns the MAC address to use for an address. */
@@ -72,6 +103,7 @@ public record KnownNeighbours(
     public KnownNeighbours at(Sources from, SortedMap<NeighbourKey, Neighbour> others) {
         return with().sources(Optional.of(from))
                 .byKey(others)
+                .unresolved(countUnresolved(others.values().stream()))
                 .due(nextScan)
                 .version(version + 1)
                 .build();
@@ -88,6 +120,13 @@ public record KnownNeighbours(
 
     private static boolean hasSameLocations(Model before, Model now) {
         return before.segments().equals(now.segments())
+                && now.pools().changedSince(before.pools()).stream()
+                        .allMatch(id -> before.pools()
+                                .find(id)
+                                .flatMap(old -> now.pools()
+                                        .find(id)
+                                        .map(pool -> pool.monitor().equals(old.monitor())))
+                                .orElse(true))
                 && now.members().changedSince(before.members()).stream()
                         .allMatch(id -> location(before, id).equals(location(now, id)));
     }
@@ -116,9 +155,16 @@ public record KnownNeighbours(
         MonotonicTime earliest =
                 others.values().stream().map(other -> other.polling().due()).reduce(due, MonotonicTime::min);
         return with().byKey(all)
+                .unresolved(unresolved
+                        + countUnresolved(others.values().stream())
+                        - countUnresolved(others.keySet().stream().flatMap(key -> Stream.ofNullable(byKey.get(key)))))
                 .due(earliest)
                 .version(same ? version : version + 1)
                 .build();
+    }
+
+    private static int countUnresolved(Stream<Neighbour> neighbours) {
+        return (int) neighbours.filter(Neighbour::awaitsBudget).count();
     }
 
     public KnownNeighbours changed() {

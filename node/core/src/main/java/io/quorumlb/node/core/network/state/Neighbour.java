@@ -2,12 +2,14 @@ package io.quorumlb.node.core.network.state;
 
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
  * The resolution state of one neighbour address.
  *
+ * @param role the reason for which the node resolves the address
  * @param configured the static MAC address, which overrides any learned one
  * @param learned the learned MAC address; empty before the first
  * @param source the source of the learned address
@@ -16,8 +18,11 @@ import java.util.Optional;
  * @param polling the polling state
  * @param claim the most recent competing MAC address, if it has not expired
  * @param problem the current inconsistency
+ * @param suspect true from a failed probe until a host responds for the address
  */
+@RecordBuilder
 public record Neighbour(
+        Role role,
         Optional<MacAddress> configured,
         Optional<MacAddress> learned,
         Source source,
@@ -25,9 +30,30 @@ public record Neighbour(
         Optional<MonotonicTime> confirmed,
         Polling polling,
         Optional<Claim> claim,
-        Problem problem) {
+        Problem problem,
+        boolean suspect)
+        implements NeighbourBuilder.With {
     /** A host that misses this many consecutive requests is down or unreachable. */
-    static final int SILENT_AFTER = 3;
+    public static final int SILENT_AFTER = 3;
+
+    /** The use of an address. If it has several, the first one counts. */
+    public enum Role {
+        /** A next hop or a segment's router. */
+        ROUTER,
+        /** A member whose probes soon fail if its MAC address changes. */
+        PROBED,
+        /** Any other host: only polling shows a change in time. */
+        POLLED
+    }
+
+    /** The priority of a request. */
+    public enum Priority {
+        /** A first resolution of so many addresses at once that the budget would delay it too long. */
+        BULK,
+        /** The MAC address is unknown or in doubt. */
+        URGENT,
+        ROUTINE
+    }
 
     /** The source of a learned MAC address. */
     public enum Source {
@@ -54,6 +80,7 @@ public record Neighbour(
      * @param requestedAt the time of the last request
      * @param evaluateAt the time at which its responses are evaluated; empty afterwards
      * @param next the time of the next request
+     * @param priority its priority
      * @param unanswered the number of consecutive requests without a response
      * @param contested the number of consecutive requests with responses from two hosts
      */
@@ -61,14 +88,24 @@ public record Neighbour(
             Optional<MonotonicTime> requestedAt,
             Optional<MonotonicTime> evaluateAt,
             MonotonicTime next,
+            Priority priority,
             int unanswered,
             int contested) {
         public Polling requestSent(MonotonicTime now, Duration timeout, MonotonicTime following) {
-            return new Polling(Optional.of(now), Optional.of(now.plus(timeout)), following, unanswered, contested);
+            Priority then = priority == Priority.BULK ? priority : Priority.ROUTINE;
+            return new Polling(
+                    Optional.of(now), Optional.of(now.plus(timeout)), following, then, unanswered, contested);
         }
 
         public Polling evaluated(int timeouts, int conflicts) {
-            return new Polling(requestedAt, Optional.empty(), next, timeouts, conflicts);
+            boolean endsBulk = priority == Priority.BULK && (timeouts == 0 || timeouts >= SILENT_AFTER);
+            return new Polling(
+                    requestedAt, Optional.empty(), next, endsBulk ? Priority.ROUTINE : priority, timeouts, conflicts);
+        }
+
+        /** Returns a copy whose pending evaluation is no later than the given time. */
+        public Polling evaluatedBy(MonotonicTime time) {
+            return new Polling(requestedAt, evaluateAt.map(time::min), next, priority, unanswered, contested);
         }
 
         /** Returns the time of the next evaluation or request. */
@@ -76,8 +113,18 @@ public record Neighbour(
             return evaluateAt.orElse(next);
         }
 
+        /** Returns a copy whose next request is urgent and due. */
         public Polling soon(MonotonicTime now) {
-            return next.reached(now) ? new Polling(requestedAt, evaluateAt, now, unanswered, contested) : this;
+            return dueBy(now).with(priority == Priority.BULK ? priority : Priority.URGENT);
+        }
+
+        /** Returns a copy whose next request is due no later than the given time. */
+        public Polling dueBy(MonotonicTime time) {
+            return new Polling(requestedAt, evaluateAt, next.min(time), priority, unanswered, contested);
+        }
+
+        public Polling with(Priority other) {
+            return new Polling(requestedAt, evaluateAt, next, other, unanswered, contested);
         }
     }
 
@@ -94,16 +141,23 @@ public record Neighbour(
         return configured.isEmpty() && polling.unanswered() >= SILENT_AFTER;
     }
 
-    public static Neighbour unknown(Optional<MacAddress> configured, MonotonicTime now) {
+    /** Returns true if the MAC address is unknown, and the budget paces its requests. */
+    public boolean awaitsBudget() {
+        return mac().isEmpty() && (polling.priority() != Priority.BULK);
+    }
+
+    public static Neighbour unknown(Role role, MonotonicTime now) {
         return new Neighbour(
-                configured,
+                role,
+                Optional.empty(),
                 Optional.empty(),
                 Source.NOBODY,
                 now,
                 Optional.empty(),
-                new Polling(Optional.empty(), Optional.empty(), now, 0, 0),
+                new Polling(Optional.empty(), Optional.empty(), now, Priority.URGENT, 0, 0),
                 Optional.empty(),
-                Problem.NONE);
+                Problem.NONE,
+                false);
     }
 
     /** Returns the MAC address to use. */
@@ -111,28 +165,35 @@ public record Neighbour(
         return configured.or(() -> learned);
     }
 
-    public Neighbour configuredAs(Optional<MacAddress> mac) {
-        return new Neighbour(mac, learned, source, since, confirmed, polling, claim, problem);
-    }
-
+    /** Returns a copy with a new MAC address, which ends the urgency of its next request. */
     public Neighbour learned(MacAddress mac, Source from, MonotonicTime now, Optional<MonotonicTime> receivedAt) {
-        return new Neighbour(configured, Optional.of(mac), from, now, receivedAt, polling, Optional.empty(), problem);
+        return with().learned(Optional.of(mac))
+                .source(from)
+                .since(now)
+                .confirmed(receivedAt)
+                .polling(polling.with(Priority.ROUTINE))
+                .claim(Optional.empty())
+                .suspect(false)
+                .build();
     }
 
     public Neighbour confirmed(MonotonicTime now) {
-        return new Neighbour(configured, learned, Source.NETWORK, since, Optional.of(now), polling, claim, problem);
+        return with().source(Source.NETWORK)
+                .confirmed(Optional.of(now))
+                .suspect(false)
+                .build();
     }
 
     public Neighbour with(Polling other) {
-        return new Neighbour(configured, learned, source, since, confirmed, other, claim, problem);
+        return withPolling(other);
     }
 
     public Neighbour with(Optional<Claim> other) {
-        return new Neighbour(configured, learned, source, since, confirmed, polling, other, problem);
+        return withClaim(other);
     }
 
     public Neighbour with(Problem other) {
-        return new Neighbour(configured, learned, source, since, confirmed, polling, claim, other);
+        return withProblem(other);
     }
 
     /** Returns true if the host has confirmed the learned MAC address since the last request. */
