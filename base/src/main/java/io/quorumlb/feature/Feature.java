@@ -144,7 +144,7 @@ public enum Feature {
     EXPLICIT_HOST_TIMEOUT(7),
     /** A node checks its paths when a peer requests that for a planned move. */
     FRESH_PATH_CHECKS(7),
-    /** A member may not be a cluster port of a node, and a tenant's VIP must lie in a segment or a VIP prefix. */
+    /** The nodes' cluster ports are committed, and no listener or probe may reach them. */
     ADDRESS_CONFINEMENT(7);
 
     private static final int HIGHEST_LEVEL =
