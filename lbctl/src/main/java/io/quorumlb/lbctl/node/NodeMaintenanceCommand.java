@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 public final class NodeMaintenanceCommand implements WriteCommand {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 
-    /** Allows time for a leader election, since the command waits for minutes anyway. */
+    /** Allows time for a leader election, and for the other nodes' path checks. */
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(15);
 
     private static final String ON = "on";
@@ -57,7 +57,7 @@ public final class NodeMaintenanceCommand implements WriteCommand {
             defaultValue = "true",
             fallbackValue = "true",
             description = "Wait until the node can be restarted or is forwarding again (the default)."
-                    + " --no-wait returns immediately.")
+                    + " --no-wait returns once the change is committed.")
     private boolean wait = true;
 
     @Override
@@ -86,14 +86,14 @@ public final class NodeMaintenanceCommand implements WriteCommand {
                 .setReason(reason)
                 .setForce(force)
                 .build();
+        var written = session.writeSilently(WRITE_TIMEOUT, stub -> stub.setNodeMaintenance(request));
         if (!wait) {
             String next = on
                     ? "%s is entering maintenance; 'lbctl node maintenance on %s' waits until it can be restarted"
                     : "%s is leaving maintenance; 'lbctl node maintenance off %s' waits until it is forwarding";
-            return session.write(
-                    stub -> stub.setNodeMaintenance(request), (_, page) -> page.line(next.formatted(node, node)));
+            session.print(written, (_, page) -> page.line(next.formatted(node, node)));
+            return ExitCode.SUCCESS;
         }
-        session.writeSilently(WRITE_TIMEOUT, stub -> stub.setNodeMaintenance(request));
         var query = GetNodeMaintenanceRequest.newBuilder().setNode(node).build();
         MaintenanceProgress progress =
                 on ? new MaintenanceEntry(session::report) : new MaintenanceExit(session::report);

@@ -12,10 +12,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.feature.Feature;
+import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.cluster.MoveGate;
 import io.quorumlb.node.api.cluster.VipMoveHandler;
 import io.quorumlb.node.core.departure.PlannedStop;
@@ -27,6 +32,10 @@ import io.quorumlb.ovs.packet.PathCheck.Outcome;
 import io.quorumlb.proto.v1.MoveVipRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,6 +114,32 @@ class PlannedMoveChecksTest {
         run(Duration.ofSeconds(2));
 
         assertEquals(1, sim.node(N2).wanted(NodeEffect.CheckPaths.class).size());
+    }
+
+    @Test
+    void healthyNodeWithManyPathsAndSourceAddressesMayLeave() throws InterruptedException {
+        Segment segment = sim.log.state().model().segment("p2").orElseThrow();
+        SortedMap<NodeId, SortedSet<IpAddress>> sources = new TreeMap<>();
+        int host = 100;
+        for (NodeId node : List.of(N1, N2, N3)) {
+            for (int count = 0; count < 4; count++) {
+                sources.computeIfAbsent(node, _ -> new TreeSet<>()).add(IpAddress.parse("10.20.0." + host++));
+            }
+        }
+        sim.log.operator(new Command.SetSegmentGateways(
+                segment.withNetworks(List.of(segment.networks().getFirst().withSourceAddresses(sources)))));
+        for (int more = 1; more < 40; more++) {
+            var key = MemberKey.parse("10.20.0.2:" + (9090 + more));
+            sim.log.operator(
+                    new Command.CreateMember("app", "p2", new Member(0, 0, 0, "m" + more, key, 1, AdminState.ENABLED)));
+            sim.answers(MEMBER + more, true);
+        }
+        run(Duration.ofSeconds(30));
+
+        gate.requireSuccessors("node", N1);
+
+        assertEquals(
+                1, sim.node(N2).report().gateways().paths().fresh().completed().size());
     }
 
     @ParameterizedTest

@@ -33,8 +33,8 @@ public final class FreshChecks {
     /** Longer than any caller waits. */
     private static final Duration LIFETIME = Duration.ofSeconds(12);
 
-    /** Two seconds of checks. */
-    private static final int PATHS_MAX = 40;
+    /** Two seconds of checks. A path needs one for each of the node's source addresses. */
+    private static final int CHECKS_MAX = 40;
 
     /** Keeps the node's report small. */
     private static final int REQUESTS_MAX = 64;
@@ -145,9 +145,16 @@ public final class FreshChecks {
         });
         return candidates.stream()
                 .sorted(Comparator.comparingInt(Candidate::turn))
-                .limit(PATHS_MAX)
+                .limit(CHECKS_MAX / sourcesPerPath(state))
                 .map(Candidate::path)
                 .toList();
+    }
+
+    private static int sourcesPerPath(NodeState state) {
+        return state.cluster().model().segments().values().stream()
+                .flatMap(segment -> segment.networks().stream())
+                .mapToInt(network -> network.sourcesOf(state.settings().self()).size())
+                .reduce(1, Math::max);
     }
 
     /** Returns true if a path gets checks, and is not reported as blocked already. */
