@@ -61,7 +61,9 @@ class ListingTest {
                 .setName(named(number))
                 .setPool("web")
                 .setSegment("p2")
-                .setAddress("10.20.0.%d:8080".formatted(number + 2));
+                .setAddress("10.20.0.%d:8080".formatted(number + 2))
+                // No host of this fixture responds to ARP, and a node probes only few unresolved members.
+                .setStaticMac("02:00:00:00:02:%02x".formatted(number + 2));
     }
 
     private ListMembersResponse page(ListMembersRequest.Builder request) {
