@@ -56,7 +56,7 @@ final class Baselines {
             }
             due.add(target);
         }
-        return due;
+        return List.copyOf(due);
     }
 
     /** Only voters take over, so the number of probes grows with the nodes and not with their square. */

@@ -108,7 +108,8 @@ final class HeldAddresses {
                 .map(known -> known.heldRounds().orElse(0L))
                 .orElse(0L);
         long turn = ANNOUNCED_ROUNDS.contains(round) ? ANNOUNCED_ROUNDS.indexOf(round) : round / REFRESH_ROUNDS;
-        return Advertisement.values()[Math.floorMod(turn, Advertisement.values().length)];
+        List<Advertisement> forms = List.of(Advertisement.values());
+        return forms.get(Math.floorMod(turn, forms.size()));
     }
 
     /** Notes that a peer has ended a takeover, so that this node announces its own addresses again. */
