@@ -72,7 +72,9 @@ class AddressClaimsTest {
     void respondingHostIsReachableAndLearnedFromTheNetwork() {
         assertEquals(NeighbourView.State.REACHABLE, view().state());
         assertEquals(NeighbourView.Source.NETWORK, view().source());
-        assertTrue(view().confirmed().orElseThrow().compareTo(Duration.ofMillis(1100)) < 0);
+        // The four probed members are polled two per second, and may wait a second for the budget.
+        Duration age = view().confirmed().orElseThrow();
+        assertTrue(age.compareTo(Duration.ofMillis(3100)) < 0, age::toString);
         assertTrue(sendsTo(OLD));
     }
 

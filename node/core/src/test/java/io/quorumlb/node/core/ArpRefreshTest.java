@@ -45,6 +45,7 @@ class ArpRefreshTest {
 
     @Test
     void ownerRepeatsEachOfItsAddressesAboutOnceAMinute() {
+        cluster.resolveMembers(N3);
         for (int round = 0; round < 2; round++) {
             // A repeat that waits for the budget delays the cycle.
             List<String> sent = advertisedDuring(MINUTE.plusSeconds(15));

@@ -70,6 +70,13 @@ final class OwnedVipCluster {
                 new Command.CreateListener("app", TestObjects.listener(0, listener(vip), vip, Protocol.TCP, 80, 0)));
     }
 
+    /** Lets the members' hosts respond to a node's ARP requests. The requests for silent hosts fill its budget. */
+    void resolveMembers(NodeId node) {
+        for (int member = 1; member < MEMBER; member++) {
+            sim.node(node).hosts.put(ClusterFixture.key(member).address(), List.of(ClusterFixture.mac(member)));
+        }
+    }
+
     VipOwner owner(IpAddress vip) {
         return sim.log.state().ownership().owner(vip).orElseThrow();
     }

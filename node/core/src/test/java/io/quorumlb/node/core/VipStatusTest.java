@@ -99,6 +99,7 @@ class VipStatusTest {
 
     @Test
     void foreignHostIsReportedAndNeverObeyed() {
+        cluster.resolveMembers(N3);
         VipOwner owner = cluster.owner(OF_N3);
         sim.node(N3).hosts.put(OF_N3, List.of(cluster.mac(N3), cluster.mac(N1), FOREIGN));
 
