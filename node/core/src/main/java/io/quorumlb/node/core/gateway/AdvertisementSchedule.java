@@ -140,7 +140,8 @@ final class AdvertisementSchedule {
                         + stage.spreadMillis() * sequence.slice().orElse(0) / SLICES));
         boolean paced = sequence.slice().isEmpty();
         // A restart leaves room for the claims, which silence the node that caused it.
-        ArpBudget budget = sequence.moved() ? stage.budget() : ArpBudget.SPARE;
+        ArpBudget restart = sequence.sent() == 0 ? ArpBudget.ROUTINE : ArpBudget.SPARE;
+        ArpBudget budget = sequence.moved() ? stage.budget() : restart;
         MonotonicTime room = paced && !(sequence.moved() && sequence.sent() == 0)
                 ? budget.nextRoom(step, each.address().family())
                 : step.now;
