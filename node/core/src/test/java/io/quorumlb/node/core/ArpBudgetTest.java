@@ -218,12 +218,6 @@ class ArpBudgetTest {
 
         NodeDriver node = sim.node(N2);
         assertFalse(node.probesOf(1).isEmpty());
-        assertEquals(List.of(), node.probesOf(2), "the kernel would broadcast for each probe");
-        assertEquals(
-                17,
-                node.logged("no ARP/ND response from").stream()
-                        .filter(line -> line.contains("to=DOWN"))
-                        .count());
         var renewal = new NeighbourEntry("p2", members.getFirst(), HOST, NeighbourEntry.Lifetime.RENEWED);
         assertEquals(
                 3,
@@ -231,6 +225,14 @@ class ArpBudgetTest {
                         .filter(effect -> effect.entries().contains(renewal))
                         .count(),
                 "after the resolution, and every 10 s");
+        // Each silent host needs three requests, and all share three per second.
+        sim.until(
+                () -> node.logged("no ARP/ND response from").stream()
+                                .filter(line -> line.contains("to=DOWN"))
+                                .count()
+                        == 17,
+                SETTLING);
+        assertEquals(List.of(), node.probesOf(2), "the kernel would broadcast for each probe");
     }
 
     @ParameterizedTest
