@@ -41,6 +41,7 @@ import io.quorumlb.proto.v1.ListSegmentsRequest;
 import io.quorumlb.proto.v1.MemberShare;
 import io.quorumlb.proto.v1.MemberSlots;
 import io.quorumlb.proto.v1.MemberStatus;
+import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
 import io.quorumlb.proto.v1.PoolGuards;
 import io.quorumlb.proto.v1.SetMemberCeilingRequest;
@@ -131,6 +132,7 @@ class ControlEndpointTest {
                 SampleRequests.POOL.getPool().toBuilder()
                         .setId(1)
                         .setRevision(2)
+                        .setOnFailure(OnFailure.ON_FAILURE_DRAIN)
                         .build(),
                 api.listPools(ListPoolsRequest.getDefaultInstance()).getPools(0).toBuilder()
                         .clearGuards()
