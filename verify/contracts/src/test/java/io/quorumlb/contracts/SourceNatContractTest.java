@@ -146,6 +146,9 @@ class SourceNatContractTest {
         private final Tuple reply;
         private final IpAddress peerSource;
 
+        /** Both ends' sequence number. With the last connection's, a handshake would be a late duplicate. */
+        private int sequence;
+
         Switches(PrivateSwitch ovs, NatSwitch real, IpFamily family) throws DatapathException {
             this.ovs = ovs;
             this.real = real;
@@ -190,6 +193,7 @@ class SourceNatContractTest {
         }
 
         private void open() throws DatapathException {
+            sequence += 1 << 20;
             exchange(request, SYN, reply, SYN_ACK);
             exchange(request, ACK, reply, ACK);
             assertEquals(
@@ -277,12 +281,12 @@ class SourceNatContractTest {
             assertEquals(List.of(sent.reversed(), CLIENT_MAC), List.of(back.tuple(), back.destinationMac()));
         }
 
-        private static Packet packet(MacAddress sender, Tuple tuple, int flags) {
+        private Packet packet(MacAddress sender, Tuple tuple, int flags) {
             IpAddress from = tuple.source();
             IpAddress to = tuple.destination();
             return tuple.protocol() == Tuple.TCP
                     ? Packet.tcp(PORT, sender, nodeMac(1), from, tuple.sourcePort(), to, tuple.destinationPort())
-                            .with(Field.TCP_FLAGS, flags)
+                            .with(new TcpHeader(sequence, sequence, flags))
                     : Packet.udp(PORT, sender, nodeMac(1), from, tuple.sourcePort(), to, tuple.destinationPort());
         }
 
