@@ -50,6 +50,9 @@ class IdleNodeTest {
     /** The types of routing and tc requests come in fours: new, delete, get, set. */
     private static final int RTM_GET = 2;
 
+    /** The node renews its members' neighbour entries, so that the kernel sends no ARP requests for them. */
+    private static final int RTM_NEWNEIGH = 0x1c;
+
     private static final int NFNL_BATCH_BEGIN = 0x10;
     private static final int NFT_GETGEN = 0xa10;
 
@@ -66,7 +69,7 @@ class IdleNodeTest {
     private boolean readsRouting;
 
     @Test
-    void idleNodeChangesNothingOnItsHostAndReadsOnlyItsOwnRules(@TempDir Path directory) throws IOException {
+    void idleNodeChangesNoSettingOfItsHostAndReadsOnlyItsOwnRules(@TempDir Path directory) throws IOException {
         Prerequisites.program("strace");
         try (var network = new RoutedNetwork(directory)) {
             FlatHost host = network.host("n1", 1, 11);
@@ -131,7 +134,7 @@ class IdleNodeTest {
         return switch (request.group(2) == null ? protocols.getOrDefault(request.group(1), "") : request.group(2)) {
             case "ROUTE" -> {
                 readsRouting = true;
-                yield type % 4 != RTM_GET;
+                yield type % 4 != RTM_GET && type != RTM_NEWNEIGH;
             }
             case "NETFILTER" -> {
                 quietRenewals += type == NFT_GETGEN ? 1 : 0;
