@@ -24,6 +24,7 @@ import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.install.CookieOwner;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.packet.NeighbourEntry;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.simulated.ovs.SimulatedSwitch;
@@ -222,6 +223,21 @@ final class NodeFork {
         return hosts.computeIfAbsent(address, _ -> new MacAddress(0x0600_0000_0000L + hosts.size()));
     }
 
+    /** An outdated entry would make the node repeat its request, and so use up the ARP budget. */
+    private void writeNeighbour(NeighbourEntry entry) {
+        var neighbours = new TreeMap<>(network.neighbours());
+        var macs = new TreeMap<>(neighbours.getOrDefault(entry.interfaceName(), new TreeMap<>()));
+        macs.put(entry.address(), entry.mac());
+        neighbours.put(entry.interfaceName(), macs);
+        network = new NetworkView(
+                network.interfaces(),
+                neighbours,
+                network.routes(),
+                network.sharedLinks(),
+                network.conntrackCrowded(),
+                network.hostRoutes());
+    }
+
     private void perform(NodeEffect effect) {
         try {
             switch (effect) {
@@ -242,6 +258,7 @@ final class NodeFork {
                                     macOf(request.target()),
                                     NeighbourUpdate.Origin.NETWORK))
                             .toList()));
+                case NodeEffect.CorrectNeighbour(var entries) -> entries.forEach(this::writeNeighbour);
                 default -> {
                     // The copy reaches no peer and no member.
                 }
