@@ -71,8 +71,11 @@ public final class SuspicionHandler {
         MonotonicTime nextGrantAt = before.map(PeerSuspicion::nextGrantAt).orElse(step.now);
         boolean newer = before.filter(suspicion -> suspicion.fresh(step.now)).isEmpty();
         MemberProbe probe = step.probes().get(seen.memberId());
-        if (newer && left.isPositive() && step.now.reached(nextGrantAt) && probe != null && probe.up()) {
-            step.putProbe(seen.memberId(), probe.withRecheck(probe.recheck().granted(monitor.fall())));
+        if (newer && left.isPositive() && step.now.reached(nextGrantAt) && probe != null) {
+            if (probe.up()) {
+                step.putProbe(seen.memberId(), probe.withRecheck(probe.recheck().granted(monitor.fall())));
+            }
+            // This also keeps the record of a brief suspicion, which MissedMembers needs while the member is down here.
             nextGrantAt = step.now.plus(monitor.interval());
         }
         observers.put(observer, new PeerSuspicion(step.now.plus(left), nextGrantAt));
