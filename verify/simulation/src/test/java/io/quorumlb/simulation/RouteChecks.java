@@ -52,11 +52,26 @@ final class RouteChecks {
         if (effect instanceof NodeEffect.ChangeSwitch) {
             unread.add(node.id);
         } else if (effect instanceof NodeEffect.Announce) {
-            requireNoMaintenance(node);
+            if (!awaitsStandIn(node)) {
+                requireNoMaintenance(node);
+            }
             requireVerified(node);
         } else if (effect instanceof NodeEffect.RestoreAnnounced) {
             requireNoMaintenance(node);
         }
+    }
+
+    /** A leaving node keeps its routes while a peer forwards but, as far as the node knows, announces nothing yet. */
+    private static boolean awaitsStandIn(SimNode node) {
+        var state = node.state();
+        var reports = state.gossip().peers().entrySet().stream()
+                .filter(peer -> state.cluster().nodes().forwarders().contains(peer.getKey())
+                        && state.cluster().nodes().maintenance(peer.getKey()).isEmpty())
+                .flatMap(peer -> peer.getValue().report().stream())
+                .toList();
+        return !reports.isEmpty()
+                && state.announcement().vips().stream()
+                        .anyMatch(vip -> reports.stream().noneMatch(report -> report.announces(vip)));
     }
 
     private static void requireNoMaintenance(SimNode node) {
