@@ -75,11 +75,16 @@ class FailureDefaultsTest {
 
         call("Apply", "site {pools {name: 'db'}}");
         assertEquals(revision, cluster.revision());
-        call("UpdatePool", "pool {name: 'db'} update_mask {paths: 'on_failure'}");
-        assertPool("db", OnFailure.ON_FAILURE_RESET, 30);
 
         call("Apply", "site {pools {name: 'db' on_failure: ON_FAILURE_DRAIN}}");
         assertPool("db", OnFailure.ON_FAILURE_DRAIN, 30);
+    }
+
+    @Test
+    void updateThatNamesTheFieldWithoutAValueSelectsReset() {
+        call("CreatePool", "pool {name: 'db'}");
+        call("UpdatePool", "pool {name: 'db'} update_mask {paths: 'on_failure'}");
+        assertPool("db", OnFailure.ON_FAILURE_RESET, 30);
     }
 
     @Test

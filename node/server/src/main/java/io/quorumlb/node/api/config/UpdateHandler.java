@@ -49,7 +49,6 @@ final class UpdateHandler {
                 Commands.requireName("pool.name", request.getPool().getName()));
         var merged = ModelCodec.toWire(pool).toBuilder();
         mask.mergeInto(merged);
-        RequestDefaults.fillOnFailure(merged, state.cluster());
         merged.setMonitor(RequestDefaults.fill(ProbeSecrets.resolveMasks(
                 "pool.monitor",
                 merged.getMonitor(),
