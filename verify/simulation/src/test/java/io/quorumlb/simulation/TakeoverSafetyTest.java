@@ -60,7 +60,6 @@ class TakeoverSafetyTest {
 
     /** The cuts that docs/limitations.md describes. Each hurts clients without a takeover too. */
     private static final List<Cut> KNOWN = List.of(
-            new Cut(false, Event.OWNER_PAUSED, 0b001001, 0b001, 0b100),
             new Cut(false, Event.OWNER_PAUSED, 0b001001, 0b101, 0),
             new Cut(false, Event.OWNER_PAUSED, 0b101000, 0b101, 0),
             new Cut(true, Event.SURVIVOR_CLONED, 0b101101, 0b001, 0),
