@@ -159,7 +159,8 @@ class VipYieldTest {
         cluster.awaitMovedFrom(OF_N3, N3, LIMIT);
         sim.forget();
         cluster.healNetwork();
-        sim.run(SECOND);
+        // The failover's announcements may have filled the ARP budget for a second.
+        sim.run(SECOND.multipliedBy(2));
         assertTrue(
                 claims(OF_N3).stream().anyMatch(claim -> claim.destination().equals(cluster.mac(N3))),
                 "n3 gossips, but has not verified the new ownership");
