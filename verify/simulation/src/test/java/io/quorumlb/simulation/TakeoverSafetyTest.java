@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Enumerates the cuts between three nodes, their router and their members, and compares what clients get with and without
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.Timeout;
 class TakeoverSafetyTest {
     private static final int LINKS = 6;
     private static final int NODES = 3;
+    private static final int THIRD = 0b100;
+    private static final int THIRD_LINKS = 0b111010;
     private static final int SAMPLE = 150;
     private static final int FILTERED_SAMPLE = 30;
 
@@ -55,6 +59,11 @@ class TakeoverSafetyTest {
     record Cut(boolean witness, Event event, int links, int router, int members, Policy pings) {
         Cut(boolean witness, Event event, int links, int router, int members) {
             this(witness, event, links, router, members, Policy.PASS);
+        }
+
+        /** Returns false if the cut only repeats another one, because it also cuts a dead node off. */
+        boolean isDistinct() {
+            return event != Event.THIRD_NODE_DEAD || ((links & THIRD_LINKS) | ((router | members) & THIRD)) == 0;
         }
     }
 
@@ -99,10 +108,12 @@ class TakeoverSafetyTest {
         return IntStream.range(0, size).mapToObj(_ -> dice.pick(all)).toList();
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag("long")
-    void everyCutIsSafe() {
-        assertSafe(cuts().filter(cut -> !KNOWN.contains(cut)).toList());
+    void everyCutIsSafe(Event event) {
+        assertSafe(cuts().filter(cut -> cut.event() == event && cut.isDistinct() && !KNOWN.contains(cut))
+                .toList());
     }
 
     @Test
