@@ -46,9 +46,7 @@ class DryRunCommandsTest {
 
     /** Every committed write has an audit record. */
     private String lastWrite() {
-        return cluster.run("audit --limit 1 -o json --linearizable")
-                .endsWith(ExitCode.SUCCESS)
-                .out();
+        return cluster.readLinearizably("audit --limit 1 -o json").out();
     }
 
     @ParameterizedTest
@@ -86,10 +84,8 @@ class DryRunCommandsTest {
             cluster provisional-takeover off               | set cluster: provisional_takeover on -> off
             """)
     void dryRunShowsTheChangeAndCommitsNothing(String line, String part) {
-        // The guard of a maintenance asks for a retry while a node resynchronises its connections.
-        CommandResult result = cluster.runUntil(
-                        line + " --dry-run", ran -> !ran.err().contains("retry once"))
-                .endsWith(ExitCode.SUCCESS);
+        // The guards of the node commands reject them until the cluster has recovered from a pause of this process.
+        CommandResult result = cluster.runUntil(line + " --dry-run", ran -> ran.status() == 0);
 
         assertTrue(result.out().contains(part), result::out);
         assertEquals(lastWrite, lastWrite());

@@ -92,7 +92,7 @@ abstract class MemberRunFixture {
 
     /** Returns the names of a pool's drained members. */
     List<String> drained(String pool) {
-        return cluster.run("member list --linearizable " + pool)
+        return cluster.readLinearizably("member list " + pool)
                 .out()
                 .lines()
                 .filter(line -> line.matches(pool + " .* drained .*"))

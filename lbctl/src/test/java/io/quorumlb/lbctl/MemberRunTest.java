@@ -79,7 +79,7 @@ class MemberRunTest extends MemberRunFixture {
                 .prints("sh exited with status 7")
                 .prints("fail1/m2 stays drained");
         assertEquals(List.of("m2"), drained("fail1"));
-        String listed = cluster.run("member list --linearizable fail1").out();
+        String listed = cluster.readLinearizably("member list fail1").out();
         assertTrue(listed.contains("use 'lbctl member run --resume " + runId(stopped)), listed);
         run("--resume " + runId(stopped), "echo $LB_MEMBER >> log").endsWith(ExitCode.SUCCESS);
 

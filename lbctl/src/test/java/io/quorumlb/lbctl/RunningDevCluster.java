@@ -64,6 +64,11 @@ final class RunningDevCluster {
         return runWithDefaultTimeout(line + " --timeout 120s");
     }
 
+    /** Repeats a linearizable read until it succeeds, because a node waits only a second for its read barrier. */
+    CommandResult readLinearizably(String line) {
+        return runUntil(line + " --linearizable", ran -> ran.status() == 0);
+    }
+
     /** Runs a command with an additional environment variable. */
     CommandResult runWith(String variable, String value, String line) {
         return CommandResult.with(
