@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What the router does to the pings that it routes back into their network. */
+/** The router's filter for the pings that it routes back into their network. */
 final class SimPingFilter {
     private static final int LOSS_PERCENT = 30;
 

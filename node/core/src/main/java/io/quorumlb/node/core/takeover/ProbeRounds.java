@@ -39,7 +39,7 @@ public final class ProbeRounds {
 
     private ProbeRounds() {}
 
-    /** How hard a round tries to get control requests through the router. */
+    /** The redundancy with which a round sends its control requests through the router. */
     record Effort(int copies, boolean afterLoss) {}
 
     /** Starts a round that only tries the probes on live nodes. */
