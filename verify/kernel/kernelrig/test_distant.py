@@ -8,7 +8,7 @@ from kernelrig import cluster, traffic
 from kernelrig.cluster import TARGETS, VIPS
 from kernelrig.members import PORT
 from kernelrig.network import FAR, LAN, NEAR, REMOTE_MEMBERS, ROUTER, Host
-from kernelrig.nodes import N1, N2
+from kernelrig.nodes import N1, N2, N3
 from kernelrig.scenario import Scenario
 from kernelrig.system import PATIENCE, until
 from kernelrig.traffic import TCP, Response, Target
@@ -63,6 +63,15 @@ class Distant(Scenario):
         until("a peer to hold the source addresses", lambda: cluster.gateway_owner(N2) != N2)
         self.impair(FAR, DISTANT)
         self.assertEqual(set(LAN.both(15)), {each.source for each in request_all(FAR, TARGETS)})
+
+    def test_vips_move_between_a_syn_and_its_repetition(self) -> None:
+        self.impair(FAR, "delay 1600ms 400ms")
+        with ThreadPoolExecutor(1) as thread:
+            responses = thread.submit(request_all, FAR, TARGETS)
+            for owner in N3, N2:
+                time.sleep(3)
+                cluster.move(owner, *VIPS)
+            self.assertLessEqual({*LAN.both(15), *LAN.both(16)}, {each.source for each in responses.result()})
 
     def test_closed_connections_leave_the_counts_despite_repeated_frames(self) -> None:
         self.impair(FAR, REPEATING)

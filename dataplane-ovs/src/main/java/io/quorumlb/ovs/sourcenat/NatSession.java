@@ -27,6 +27,7 @@ import io.quorumlb.ovs.sourcenat.probe.SocketProbes;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQueries;
 import io.quorumlb.ovs.sourcenat.query.ConnectionQuery;
 import io.quorumlb.ovs.sourcenat.reset.EvictionScan;
+import io.quorumlb.ovs.sourcenat.reset.RejectedAcks;
 import io.quorumlb.ovs.sourcenat.reset.ResetScan;
 import io.quorumlb.ovs.sourcenat.reset.Resets;
 import io.quorumlb.ovs.sourcenat.reset.UnknownPackets;
@@ -227,6 +228,7 @@ final class NatSession implements AutoCloseable {
     private boolean readPackets() throws DatapathException {
         List<ReportedPacket> released = new ArrayList<>();
         List<ReportedPacket> handshakes = new ArrayList<>();
+        List<ReportedPacket> rejections = new ArrayList<>();
         int count = 0;
         for (; count < PACKETS_PER_STEP; count++) {
             Optional<IncomingFrame> next = context.bridge().poll();
@@ -235,6 +237,8 @@ final class NatSession implements AutoCloseable {
             }
             if (next.get().cookie() == SourceNatFlows.PEER_HANDSHAKE) {
                 ReportedPacket.of(next.get()).ifPresent(handshakes::add);
+            } else if (next.get().cookie() == SourceNatFlows.REJECTED_ACK) {
+                ReportedPacket.of(next.get()).ifPresent(rejections::add);
             } else if (SourceNatFlows.concernsDoubt(next.get().cookie())) {
                 ReportedPacket.of(next.get()).ifPresent(probes::onPacket);
             } else if (Cookie.isKind(next.get().cookie(), Cookie.Kind.REPORT)) {
@@ -251,6 +255,9 @@ final class NatSession implements AutoCloseable {
         }
         if (!handshakes.isEmpty()) {
             ReusedSourcePorts.free(context, handshakes);
+        }
+        if (!rejections.isEmpty()) {
+            RejectedAcks.retry(context, rejections);
         }
         if (!released.isEmpty()) {
             resets.release(released);

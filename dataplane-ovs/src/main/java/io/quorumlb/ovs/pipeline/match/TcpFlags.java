@@ -54,6 +54,16 @@ public final class TcpFlags {
         return tcp(family, RST, SYN | RST);
     }
 
+    /** Matches the reset with which a socket aborts its connection, or a host refuses a SYN. */
+    public static Match rstWithAck(IpFamily family) {
+        return tcp(family, RST | ACK, SYN | RST | ACK);
+    }
+
+    /** Matches the reset with which a host rejects an ACK that fits none of its sockets (RFC 9293, 3.10.7). */
+    public static Match rstWithoutAck(IpFamily family) {
+        return tcp(family, RST, SYN | RST | ACK);
+    }
+
     public static Match withoutSyn(IpFamily family) {
         return tcp(family, 0, SYN);
     }

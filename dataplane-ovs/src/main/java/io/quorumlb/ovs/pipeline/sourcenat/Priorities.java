@@ -224,6 +224,9 @@ final class Priorities {
         /** The first ACK, SYN-ACK or reset after a probe. */
         static final Priority RESPONSE = Priority.of(REPLY_UPKEEP, 120);
 
+        /** Withholds the reset that rejects the ACK of a young connection, which may belong to a peer's handshake. */
+        static final Priority REJECTED_ACK = Priority.of(REPLY_UPKEEP, 115);
+
         static final Priority REPEATED_FIN = Priority.of(REPLY_UPKEEP, 110);
 
         /** Data after both FINs. */

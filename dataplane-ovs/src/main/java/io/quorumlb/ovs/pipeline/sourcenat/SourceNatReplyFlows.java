@@ -174,8 +174,16 @@ public final class SourceNatReplyFlows {
 
     /** A TCP client acknowledges what it receives, so only a UDP reply needs to mark its connection as carried. */
     private static void addUpkeep(SwitchIntent intent, IpFamily family, FlowList flows) {
-        for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
-            report(intent, ReplyUpkeepPriority.RESET, marked(TcpFlags.rst(family), 0, missing), CLOSED | RESET, flows);
+        flows.add(
+                ReplyUpkeepPriority.REJECTED_ACK,
+                marked(TcpFlags.rstWithoutAck(family), CARRIED, COPIED | MEMBER_FIN),
+                SourceNatFlows.REJECTED_ACK,
+                SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
+        // These test the ACK flag too, so that the replies of young and of copied connections share a megaflow mask.
+        for (Match reset : List.of(TcpFlags.rstWithAck(family), TcpFlags.rstWithoutAck(family))) {
+            for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
+                report(intent, ReplyUpkeepPriority.RESET, marked(reset, 0, missing), CLOSED | RESET, flows);
+            }
         }
         report(intent, ReplyUpkeepPriority.FIN, marked(TcpFlags.fin(family), 0, MEMBER_FIN), MEMBER_FIN, flows);
         Match udp = Headers.transport(family, Protocol.UDP);

@@ -118,6 +118,50 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         awaitCopied(open);
     }
 
+    /** As after a move between a distant client's SYN and its repetition: the client completes the handshake of node 1. */
+    @ParameterizedTest
+    @EnumSource
+    void ackThatMeetsASecondHandshakeCompletesTheFirst(IpFamily tested) throws DatapathException {
+        family = tested;
+        serve(pool(1));
+        steer(2, 1);
+        String ip = family == IpFamily.IPV4 ? "ip" : "ip6";
+        Namespace router = net.router().namespace();
+        // The first ACK is lost, so that node 2 has seen its own SYN-ACK before the next.
+        router.run("nft", """
+                table %s twice { chain forward { type filter hook forward priority 0;
+                    tcp flags syn / syn,ack dup to %s device eth0
+                    ether saddr %s tcp flags syn,ack / syn,ack drop
+                    tcp flags ack / syn,ack quota until 80 bytes drop
+                }; }""".formatted(ip, FlatFixture.node(family, 1), FlatFixture.nodeMac(2)));
+        try {
+            Connection open = connect(net.farClient(), 80);
+
+            assertEquals(gateway(family, 1), open.greeting().client());
+            awaitCopied(open);
+            assertEquals(FlatHost.OK, open.echo(20_000));
+        } finally {
+            router.run("nft", "delete table %s twice".formatted(ip));
+        }
+    }
+
+    /** The client sends nothing after its ACK, so only the controller's probe can tell it. */
+    @ParameterizedTest
+    @EnumSource
+    void clientIsResetIfItsMemberRejectsTheAckOfTheOnlyHandshake(IpFamily tested) throws DatapathException {
+        family = tested;
+        serve(pool(1));
+        Namespace member = net.member(1).namespace();
+        member.run(
+                "nft",
+                "table inet full { chain input { type filter hook input priority 0; tcp flags ack / syn,ack reject with tcp reset; }; }");
+        try {
+            assertEquals(RESET, net.farClient().rejection(vip(), 80));
+        } finally {
+            member.run("nft", "delete table inet full");
+        }
+    }
+
     @Test
     void peerThatDoesNotRespondCausesNoResetAndIsCounted() throws DatapathException {
         serve(pool(1));

@@ -66,10 +66,6 @@ final class ConnectionRule {
         if (!connection.member().isEmpty()) {
             return find(connection, causes);
         }
-        if (causes.paths().moved(new Span(connection.at(), connection.end()))) {
-            // Its repeated SYN opens a second handshake on the other node.
-            return Optional.of("handshake in flight");
-        }
         return causes.breaks()
                 .find(connection)
                 .or(() -> LongStream.iterate(connection.at(), at -> at <= connection.end(), at -> at + SECOND / 10)
