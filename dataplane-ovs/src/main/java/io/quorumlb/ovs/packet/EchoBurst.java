@@ -21,6 +21,12 @@ public record EchoBurst(IpAddress source, IpAddress target, MacAddress mac, int 
         sizes = List.copyOf(sizes);
     }
 
+    /** The task that a round of bursts belongs to. The rounds of different tasks may overlap. */
+    public enum Purpose {
+        LINK_QUALITY,
+        LIVENESS
+    }
+
     /**
      * The replies to a burst.
      *

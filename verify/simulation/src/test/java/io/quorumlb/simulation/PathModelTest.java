@@ -117,7 +117,10 @@ class PathModelTest {
                 100,
                 List.of(1_400, 1_500));
         probes.echo(new NodeEffect.SendEchoes(
-                world.topology.attachment(LINK), SimTopology.ownMac(n1.id, LINK), List.of(burst)));
+                EchoBurst.Purpose.LINK_QUALITY,
+                world.topology.attachment(LINK),
+                SimTopology.ownMac(n1.id, LINK),
+                List.of(burst)));
         EchoBurst.Result result =
                 ((NodeEvent.EchoesFinished) results.getLast()).results().getFirst();
         return List.of(result.small(), result.largest());

@@ -97,7 +97,7 @@ final class SimPathProbes {
                 .toList();
         results.accept(
                 ended.isEmpty() ? ROUND_TRIP : EchoBurst.TIMEOUT,
-                new NodeEvent.EchoesFinished(request.link(), world.nodeLoad.read(node.id), ended));
+                new NodeEvent.EchoesFinished(request.purpose(), request.link(), world.nodeLoad.read(node.id), ended));
     }
 
     private EchoBurst.Result echo(EchoBurst burst, Port responder) {

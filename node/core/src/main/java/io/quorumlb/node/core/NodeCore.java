@@ -23,6 +23,7 @@ import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.ServiceGrants;
 import io.quorumlb.node.core.network.AddressClaims;
 import io.quorumlb.node.core.network.LinkFaults;
+import io.quorumlb.node.core.network.NeighbourPings;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.path.EchoRounds;
@@ -209,7 +210,12 @@ public final class NodeCore {
             case NodeEvent.PeerPathProbed(var node, boolean responded) -> onPeerPathProbed(step, node, responded);
             case NodeEvent.PathChecksRequested(long id, var pools) -> FreshChecks.request(step, id, pools);
             case NodeEvent.PathsChecked(var results) -> PathResults.onChecked(step, results);
-            case NodeEvent.EchoesFinished round -> EchoRounds.onFinished(step, round);
+            case NodeEvent.EchoesFinished round -> {
+                switch (round.purpose()) {
+                    case LINK_QUALITY -> EchoRounds.onFinished(step, round);
+                    case LIVENESS -> NeighbourPings.onFinished(step, round);
+                }
+            }
             case NodeEvent.AttachmentsChanged(var segments) ->
                 step.setSettings(step.settings().withSegments(segments));
             case NodeEvent.NetworkRead(NetworkView view) -> NetworkPolling.onNetworkRead(step, view);

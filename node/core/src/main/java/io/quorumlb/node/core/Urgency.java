@@ -10,6 +10,7 @@ import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.node.core.health.state.ProbeResult;
+import io.quorumlb.node.core.network.NeighbourPings;
 import io.quorumlb.node.core.network.state.Neighbour;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.path.EchoRounds;
@@ -137,7 +138,11 @@ enum Urgency {
                             && known.claim().isEmpty();
                 });
             case NodeEvent.PathsChecked(var results) -> PathResults.changeNothing(state, results);
-            case NodeEvent.EchoesFinished round -> EchoRounds.changesNothing(state, round);
+            case NodeEvent.EchoesFinished round ->
+                switch (round.purpose()) {
+                    case LINK_QUALITY -> EchoRounds.changesNothing(state, round);
+                    case LIVENESS -> NeighbourPings.allReplied(round);
+                };
             default -> false;
         };
     }

@@ -15,6 +15,8 @@ import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.monitor.HealthMonitor;
+import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
@@ -22,20 +24,28 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.state.NodeEffect;
+import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.time.TokenBucket;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.ArpFrame;
+import io.quorumlb.ovs.packet.EchoBurst;
+import io.quorumlb.ovs.packet.LinkReading;
 import io.quorumlb.ovs.packet.NeighbourEntry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -186,6 +196,73 @@ class ArpBudgetTest {
 
         sim.nodes().forEach(node -> node.hosts.put(ROUTER, List.of(REPLACED)));
         sim.until(() -> allUse(REPLACED, List.of(ROUTER)), SECOND.multipliedBy(2));
+    }
+
+    /** Creates members without probes, and lets their hosts reply to the pings that pass a filter. */
+    private void addPingedMembers(int count, Predicate<EchoBurst> passes) {
+        var none = new HealthMonitor(new MonitorCheck.None(), OptionalInt.empty(), SECOND, SECOND, 1, 1, SECOND);
+        sim.log.operator(new Command.UpdatePool("app", PoolFields.MONITOR.to(none)));
+        for (NodeDriver node : sim.nodes()) {
+            node.echoes = round -> Optional.of(round)
+                    .filter(_ -> round.purpose() == EchoBurst.Purpose.LIVENESS)
+                    .map(_ -> new NodeEvent.EchoesFinished(
+                            round.purpose(),
+                            round.link(),
+                            new LinkReading(1500, 0, 0),
+                            round.bursts().stream()
+                                    .map(ping -> {
+                                        boolean replies = passes.test(ping)
+                                                && node.hosts
+                                                        .getOrDefault(ping.target(), List.of())
+                                                        .contains(ping.mac());
+                                        return new EchoBurst.Result(ping, replies ? 1 : 0, 0, Duration.ZERO);
+                                    })
+                                    .toList()));
+        }
+        addMembers(count, Optional.of(HOST));
+        sim.run(SETTLING);
+    }
+
+    private boolean allFindAbsent(IpAddress address, boolean absent) {
+        return sim.nodes().stream()
+                .allMatch(node ->
+                        Objects.requireNonNull(node.state().neighbours().byKey().get(new NeighbourKey("p2", address)))
+                                        .isAbsent()
+                                == absent);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void hostWithoutProbesIsFollowedWhenItMovesDiesAndReturns(IpFamily of) {
+        start(of);
+        addPingedMembers(60, _ -> true);
+        assertPeak(IDLE_MAX, new ArpPort(sim).run(SECOND.multipliedBy(3)));
+
+        replaceMac(List.of(members.get(40)));
+
+        IpAddress dying = members.get(50);
+        sim.nodes().forEach(node -> node.hosts.remove(dying));
+        assertPeak(PEAK_MAX, new ArpPort(sim).until(() -> allFindAbsent(dying, true), SECOND.multipliedBy(4)));
+        sim.nodes().forEach(node -> node.hosts.put(dying, List.of(HOST)));
+        sim.until(() -> allFindAbsent(dying, false), SECOND.multipliedBy(2));
+    }
+
+    @Test
+    void hostsThatDropOrLimitPingsStayUpAndGetNoFurtherPings() {
+        start(IpFamily.IPV4);
+        List<IpAddress> pinged = new ArrayList<>();
+        // Every other host replies to its first six pings.
+        addPingedMembers(
+                20,
+                ping -> pinged.add(ping.target())
+                        && members.indexOf(ping.target()) % 2 == 0
+                        && Collections.frequency(pinged, ping.target()) <= 6);
+        pinged.clear();
+
+        assertPeak(IDLE_MAX, new ArpPort(sim).run(SETTLING));
+
+        assertEquals(List.of(), pinged);
+        members.forEach(member -> assertTrue(allFindAbsent(member, false), member::toString));
     }
 
     @Test

@@ -30,6 +30,7 @@ final class DevPaths {
     /** @param replies selects the hosts that reply */
     static NodeEvent.EchoesFinished echo(NodeEffect.SendEchoes round, Predicate<MacAddress> replies) {
         return new NodeEvent.EchoesFinished(
+                round.purpose(),
                 round.link(),
                 new LinkReading(MTU, 0, 0),
                 round.bursts().stream()

@@ -16,22 +16,25 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Performs the echo rounds of a node's links, at most one at a time on each link. Thread-safe. */
+/** Performs the echo rounds of a node's links, at most one at a time for each link and purpose. Thread-safe. */
 public final class LinkEchoes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkEchoes.class);
 
-    private final Map<Attachment, EchoSender> idle = new HashMap<>();
-    private final Set<Attachment> busy = new HashSet<>();
+    private record Channel(Attachment link, EchoBurst.Purpose purpose) {}
+
+    private final Map<Channel, EchoSender> idle = new HashMap<>();
+    private final Set<Channel> busy = new HashSet<>();
     private boolean closed;
 
     /**
      * Runs one round. Blocks in native calls, so it must not run on a virtual thread.
      *
-     * @return empty after a local error, or if the link's previous round has not ended
+     * @return empty after a local error, or if the previous such round has not ended
      */
     public Optional<NodeEvent.EchoesFinished> send(NodeEffect.SendEchoes round) {
         Attachment link = round.link();
-        EchoSender sender = acquire(link).orElse(null);
+        var channel = new Channel(link, round.purpose());
+        EchoSender sender = acquire(channel).orElse(null);
         if (sender == null) {
             return Optional.empty();
         }
@@ -39,6 +42,7 @@ public final class LinkEchoes implements AutoCloseable {
             InterfaceCounters local = InterfaceCounters.read(link.interfaceName());
             InterfaceCounters nic = link.shared() ? local : InterfaceCounters.read(link.port());
             return Optional.of(new NodeEvent.EchoesFinished(
+                    round.purpose(),
                     link,
                     new LinkReading(local.mtu(), nic.packets(), nic.bytes()),
                     sender.send(local.index(), local.mtu(), round.mac(), round.bursts(), EchoBurst.TIMEOUT)));
@@ -46,21 +50,21 @@ public final class LinkEchoes implements AutoCloseable {
             LOG.debug("echo requests on {} not sent: {}", link.interfaceName(), e.getMessage());
             return Optional.empty();
         } finally {
-            release(link, sender);
+            release(channel, sender);
         }
     }
 
-    private synchronized Optional<EchoSender> acquire(Attachment link) {
-        if (!busy.add(link)) {
+    private synchronized Optional<EchoSender> acquire(Channel channel) {
+        if (!busy.add(channel)) {
             return Optional.empty();
         }
-        EchoSender sender = idle.remove(link);
+        EchoSender sender = idle.remove(channel);
         return Optional.of(sender == null ? new EchoSender() : sender);
     }
 
-    private synchronized void release(Attachment link, EchoSender sender) {
-        busy.remove(link);
-        idle.put(link, sender);
+    private synchronized void release(Channel channel, EchoSender sender) {
+        busy.remove(channel);
+        idle.put(channel, sender);
         if (closed) {
             close();
         }

@@ -6,6 +6,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.ovs.packet.EchoBurst;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.util.List;
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class LinkEchoesTest {
     private static Optional<Integer> mtu(LinkEchoes echoes, Attachment link) {
-        return echoes.send(new NodeEffect.SendEchoes(link, new MacAddress(2), List.of()))
+        return echoes.send(
+                        new NodeEffect.SendEchoes(EchoBurst.Purpose.LINK_QUALITY, link, new MacAddress(2), List.of()))
                 .map(NodeEvent.EchoesFinished::reading)
                 .map(reading -> reading.mtu());
     }

@@ -48,7 +48,13 @@ final class StateOwners {
         owners("PathScheduler", "PathResults", "EchoRounds", "FreshChecks").write("setPaths");
         owners("LinkFaults", "Isolation").write("setLinkChecks");
         owners("AddressRedirects").write("setRedirects");
-        owners("NeighbourResolution", "NeighbourRequests", "AddressClaims", "KernelEntries", "ArpBudget")
+        owners(
+                        "NeighbourResolution",
+                        "NeighbourRequests",
+                        "NeighbourPings",
+                        "AddressClaims",
+                        "KernelEntries",
+                        "ArpBudget")
                 .write("setNeighbours");
 
         // The leader's tasks.

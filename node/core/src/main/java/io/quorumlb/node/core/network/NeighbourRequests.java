@@ -27,19 +27,19 @@ import java.util.TreeMap;
  * urgent ones, then those that have waited longest.
  */
 final class NeighbourRequests {
-    /** The polling period of a router, and of a host that is silent, contested or without prompt probes. */
+    /** The polling period of a router, and of a host that is silent, contested or without prompt probes or pings. */
     static final Duration PERIOD = Duration.ofSeconds(1);
 
     /** A live host responds within this time. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(500);
 
-    /** Probed members are polled two per second in all, to find duplicate addresses. */
+    /** Probed and pinged hosts are polled two per second in all, to find duplicate addresses. */
     private static final Duration PERIOD_PER_PROBED = Duration.ofMillis(500);
 
     /** Limits routine requests to three per second for routers, and as many for other hosts. */
     private static final Duration SPACING = Duration.ofMillis(333);
 
-    private static final int BURST = 3;
+    static final int BURST = 3;
 
     /** The budget needs about 5 s for this many unknown addresses. More are resolved at 500 per second. */
     private static final int PACED_MAX = 40;
@@ -87,7 +87,7 @@ final class NeighbourRequests {
         List<Map.Entry<NeighbourKey, Neighbour>> ready = new ArrayList<>();
         for (var entry : step.neighbours().byKey().entrySet()) {
             Polling polling = entry.getValue().polling();
-            probed += entry.getValue().role() == Role.PROBED ? 1 : 0;
+            probed += entry.getValue().isWatched() ? 1 : 0;
             if (polling.evaluateAt().isEmpty() && step.now.reached(polling.next())) {
                 ready.add(entry);
             } else {
@@ -152,7 +152,7 @@ final class NeighbourRequests {
 
     /** Returns the time of a responding host's next request. It is that of a heartbeat, to save wake-ups. */
     private MonotonicTime next(Neighbour known) {
-        Duration round = known.role() == Role.PROBED ? PERIOD_PER_PROBED.multipliedBy(probed) : PERIOD;
+        Duration round = known.isWatched() ? PERIOD_PER_PROBED.multipliedBy(probed) : PERIOD;
         MonotonicTime from = round.compareTo(PERIOD) > 0 ? step.now.plus(round.minus(PERIOD)) : step.now;
         String self = step.settings().self().value();
         return PhasedSchedule.nextOnGrid(from, self, PERIOD, self, GossipState.PERIOD);

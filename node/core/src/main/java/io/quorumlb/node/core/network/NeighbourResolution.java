@@ -17,7 +17,6 @@ import io.quorumlb.node.core.network.state.KnownNeighbours;
 import io.quorumlb.node.core.network.state.LocalLinks;
 import io.quorumlb.node.core.network.state.MemberMacs;
 import io.quorumlb.node.core.network.state.Neighbour;
-import io.quorumlb.node.core.network.state.Neighbour.Polling;
 import io.quorumlb.node.core.network.state.Neighbour.Role;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.network.state.NeighbourMacs;
@@ -71,6 +70,7 @@ public final class NeighbourResolution {
             NeighbourRequests.markBulk(step);
         }
         KernelEntries.tick(step);
+        NeighbourPings.tick(step);
         if (!step.now.reached(step.neighbours().due())
                 || !step.now.reached(step.neighbours().nextScan())) {
             return;
@@ -271,11 +271,7 @@ public final class NeighbourResolution {
 
     /** Resolves a member's address at once after its first failed probe, because the address may have moved. */
     public static void onFirstProbeFailed(StepContext step, int memberId) {
-        update(step, memberId, known -> {
-            boolean settled = known.responded() && known.claim().isEmpty();
-            Polling polling = settled ? known.polling().evaluated(0, 0) : known.polling();
-            return known.withSuspect(true).with(polling.soon(step.now));
-        });
+        update(step, memberId, known -> known.suspected(step.now));
     }
 
     /** Makes a routine request due after a further probe without a response. */

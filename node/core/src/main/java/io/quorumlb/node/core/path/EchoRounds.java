@@ -133,7 +133,8 @@ public final class EchoRounds {
                     .ifPresent(source -> bursts.add(new EchoBurst(
                             source, destination, target.host().mac(), requests(target, frequent), target.sizes())));
         }
-        step.emit(new NodeEffect.SendEchoes(link.attachment(), own.get().mac(), bursts));
+        step.emit(new NodeEffect.SendEchoes(
+                EchoBurst.Purpose.LINK_QUALITY, link.attachment(), own.get().mac(), bursts));
     }
 
     private static int requests(EchoTarget target, boolean frequent) {

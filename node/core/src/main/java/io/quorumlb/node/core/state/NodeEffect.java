@@ -202,7 +202,8 @@ public sealed interface NodeEffect {
      * @param mac the interface's MAC address
      * @param bursts may be empty
      */
-    record SendEchoes(Attachment link, MacAddress mac, List<EchoBurst> bursts) implements NodeEffect {
+    record SendEchoes(EchoBurst.Purpose purpose, Attachment link, MacAddress mac, List<EchoBurst> bursts)
+            implements NodeEffect {
         public SendEchoes {
             bursts = List.copyOf(bursts);
         }

@@ -239,7 +239,9 @@ public sealed interface NodeEvent {
     }
 
     /** The echo requests of one round have ended. */
-    record EchoesFinished(Attachment link, LinkReading reading, List<EchoBurst.Result> results) implements NodeEvent {
+    record EchoesFinished(
+            EchoBurst.Purpose purpose, Attachment link, LinkReading reading, List<EchoBurst.Result> results)
+            implements NodeEvent {
         public EchoesFinished {
             results = List.copyOf(results);
         }

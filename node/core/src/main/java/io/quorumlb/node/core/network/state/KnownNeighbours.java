@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param pace the rate limits of the requests
  * @param lastMove the latest change of a MAC address
  * @param nextRenewal the time at which the kernel's entries are next renewed
+ * @param nextPings the time of the next round of pings
  * @param nextScan the earliest time of the next scan
  * @param due no request or evaluation is due before this time
  * @param changes the number of MAC address changes since the process started
@@ -41,6 +42,7 @@ public record KnownNeighbours(
         Pace pace,
         Optional<Move> lastMove,
         MonotonicTime nextRenewal,
+        MonotonicTime nextPings,
         MonotonicTime nextScan,
         MonotonicTime due,
         long changes,
@@ -86,6 +88,7 @@ public record KnownNeighbours(
                 RecentFrames.NONE,
                 new Pace(full, full, full),
                 Optional.empty(),
+                now,
                 now,
                 now,
                 now,

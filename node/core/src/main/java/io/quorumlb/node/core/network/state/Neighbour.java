@@ -18,7 +18,8 @@ import java.util.Optional;
  * @param polling the polling state
  * @param claim the most recent competing MAC address, if it has not expired
  * @param problem the current inconsistency
- * @param suspect true from a failed probe until a host responds for the address
+ * @param suspect true from a failed probe or a lost ping until a host responds for the address
+ * @param ping the state of the pings to the learned MAC address
  */
 @RecordBuilder
 public record Neighbour(
@@ -31,7 +32,8 @@ public record Neighbour(
         Polling polling,
         Optional<Claim> claim,
         Problem problem,
-        boolean suspect)
+        boolean suspect,
+        Ping ping)
         implements NeighbourBuilder.With {
     /** A host that misses this many consecutive requests is down or unreachable. */
     public static final int SILENT_AFTER = 3;
@@ -42,8 +44,22 @@ public record Neighbour(
         ROUTER,
         /** A member whose probes soon fail if its MAC address changes. */
         PROBED,
-        /** Any other host: only polling shows a change in time. */
+        /** Any other host: only polling or pings show a change in time. */
         POLLED
+    }
+
+    /** The state of a host's pings. */
+    public sealed interface Ping {
+        /** The result of the latest ping. */
+        enum Result implements Ping {
+            NONE,
+            REPLIED,
+            /** The ping before the first lost one got its reply. */
+            LOST
+        }
+
+        /** The host responds to ARP or ND, but has not replied to a ping. */
+        record Paused(MonotonicTime until) implements Ping {}
     }
 
     /** The priority of a request. */
@@ -157,7 +173,8 @@ public record Neighbour(
                 new Polling(Optional.empty(), Optional.empty(), now, Priority.URGENT, 0, 0),
                 Optional.empty(),
                 Problem.NONE,
-                false);
+                false,
+                Ping.Result.NONE);
     }
 
     /** Returns the MAC address to use. */
@@ -174,6 +191,7 @@ public record Neighbour(
                 .polling(polling.with(Priority.ROUTINE))
                 .claim(Optional.empty())
                 .suspect(false)
+                .ping(Ping.Result.NONE)
                 .build();
     }
 
@@ -182,6 +200,17 @@ public record Neighbour(
                 .confirmed(Optional.of(now))
                 .suspect(false)
                 .build();
+    }
+
+    /** Returns a copy whose next request is urgent, because the address may have moved. */
+    public Neighbour suspected(MonotonicTime now) {
+        boolean settled = responded() && claim.isEmpty();
+        return withSuspect(true).with((settled ? polling.evaluated(0, 0) : polling).soon(now));
+    }
+
+    /** Returns true if a probe or a ping would soon show a change of the MAC address. */
+    public boolean isWatched() {
+        return role == Role.PROBED || (role == Role.POLLED && ping == Ping.Result.REPLIED);
     }
 
     public Neighbour with(Polling other) {
