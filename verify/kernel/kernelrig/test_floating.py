@@ -16,7 +16,6 @@ from kernelrig.traffic import TCP, UDP
 VIPS = LAN.both(51)
 SERVICES = ("float4", "float6")
 CHECKED_PORT, OTHER_PORT = 8080, 5432
-TCP_PORTS = "1-7399,7404-7479,7481-65535"
 TARGETS = [(vip, OTHER_PORT) for vip in VIPS]
 # Drops what conntrack takes for invalid, as most firewalls do.
 FIREWALL = "table inet floating { chain input { type filter hook input priority filter; ct state invalid drop; }; }"
@@ -53,7 +52,7 @@ class FloatingAddress(Scenario):
             self.addCleanup(lambda host=node: host.running() and host.shell("nft delete table inet floating"))
         for name, vip, addresses in zip(SERVICES, VIPS, ((N2.v4, N3.v4), (N2.v6, N3.v6))):
             servers = " ".join(f"{member}={endpoint(address, CHECKED_PORT)}" for member, address in zip("ab", addresses))
-            lbctl(f"service create {name} {vip} {servers} --port {TCP_PORTS} --single-primary --healthy-standbys")
+            lbctl(f"service create {name} {vip} {servers} --port all --single-primary --healthy-standbys")
             lbctl(f"listener create {name}-udp {vip} --port all --protocol udp --pool {name}")
         self.await_serving(*SERVICES, *(f"{name}-udp" for name in SERVICES))
         self.promote("a")
@@ -96,6 +95,15 @@ class FloatingAddress(Scenario):
                     self.assertTrue(traffic.echo(client, target, 100_000), (owner.name, client.name, target))
         self.promote("b")
         self.await_active(N3, clients)
+
+    def test_cluster_ports_of_the_active_node_are_not_forwarded(self) -> None:
+        for owner in N2, N3:
+            cluster.move(owner, *VIPS)
+            self.await_active(N2)
+            for vip in VIPS:
+                for port in 7400, 7401, 7402, 7403, 7480:
+                    # A port without a server would refuse the connection instead.
+                    self.assertRaises(TimeoutError, traffic.connect, CLIENTS[0], (vip, port), TCP, 0.5)
 
     def test_standby_takes_over_from_a_node_that_loses_power(self) -> None:
         cluster.move(N2, *VIPS)

@@ -1,7 +1,6 @@
 package io.quorumlb.consensus.model;
 
 import io.quorumlb.net.PortRange;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -20,28 +19,5 @@ public record ClusterPorts(List<Integer> numbers) {
             throw new IllegalArgumentException(
                     "cluster ports %s: expected at least one, each in 1..%d".formatted(numbers, PortRange.PORT_MAX));
         }
-    }
-
-    /** Returns the cluster ports in a range. */
-    public List<Integer> within(PortRange range) {
-        return numbers.stream()
-                .filter(port -> port >= range.first() && port <= range.last())
-                .toList();
-    }
-
-    /** Returns the parts of a range that remain without the cluster ports and port 0. */
-    public List<PortRange> around(PortRange range) {
-        List<PortRange> parts = new ArrayList<>();
-        int next = Math.max(1, range.first());
-        for (int port : within(range)) {
-            if (next < port) {
-                parts.add(new PortRange(next, port - 1));
-            }
-            next = port + 1;
-        }
-        if (next <= range.last()) {
-            parts.add(new PortRange(next, range.last()));
-        }
-        return parts;
     }
 }

@@ -9,6 +9,7 @@ import io.quorumlb.ovs.pipeline.affinity.AffinityFlows;
 import io.quorumlb.ovs.pipeline.claim.YieldFlows;
 import io.quorumlb.ovs.pipeline.direct.VipProbeFlows;
 import io.quorumlb.ovs.pipeline.egress.EgressFlows;
+import io.quorumlb.ovs.pipeline.filter.NodePortFlows;
 import io.quorumlb.ovs.pipeline.filter.SourceFilterFlows;
 import io.quorumlb.ovs.pipeline.fragment.FragmentFlows;
 import io.quorumlb.ovs.pipeline.ingress.IngressFlows;
@@ -213,6 +214,7 @@ public final class Pipeline {
         SlotSets.add(pool, listeners, flows);
         ConnectionTableFlows.addPool(intent, pool, listeners, flows);
         AffinityFlows.addPool(intent, pool, listeners, flows);
+        NodePortFlows.addPool(intent, pool, listeners, flows);
         flowsOf(pool.forwarding()).ofPool().accept(pool, listeners);
         EgressFlows.addMembers(intent, pool, listeners, flows);
         flows.add(GenerationMarker.flow(pool));

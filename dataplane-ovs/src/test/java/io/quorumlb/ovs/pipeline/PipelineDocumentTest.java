@@ -26,6 +26,7 @@ import io.quorumlb.ovs.pipeline.filter.SourceFilterFlowsTest;
 import io.quorumlb.ovs.pipeline.fragment.FragmentPacketsTest;
 import io.quorumlb.ovs.pipeline.intent.ClientRoute;
 import io.quorumlb.ovs.pipeline.intent.Links;
+import io.quorumlb.ovs.pipeline.intent.NodePorts;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;
@@ -128,7 +129,8 @@ class PipelineDocumentTest {
                         List.of(),
                         List.of(),
                         Optional.empty(),
-                        Optional.of(73).filter(_ -> datapath == DatapathType.SYSTEM)));
+                        Optional.of(73).filter(_ -> datapath == DatapathType.SYSTEM),
+                        new NodePorts(List.of(pool.members().getFirst().address()), List.of(95))));
     }
 
     /** Returns a node that fills its connection table, after a drain, a failure and a reduction of the slot count. */

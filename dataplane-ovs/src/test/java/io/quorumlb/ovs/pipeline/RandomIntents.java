@@ -27,6 +27,7 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.quorumlb.ovs.pipeline.intent.ClientRatePorts;
 import io.quorumlb.ovs.pipeline.intent.ClientRoute;
 import io.quorumlb.ovs.pipeline.intent.Links;
+import io.quorumlb.ovs.pipeline.intent.NodePorts;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SegmentVip;
@@ -117,7 +118,13 @@ final class RandomIntents {
                         oneIn(4) ? List.of(port(4)) : List.of(),
                         routes(),
                         listeners.size() % 4 == 0 ? Optional.empty() : Optional.of(new ClientRatePorts(71, 72)),
-                        listeners.size() % 5 == 0 ? Optional.empty() : Optional.of(73)));
+                        listeners.size() % 5 == 0 ? Optional.empty() : Optional.of(73),
+                        new NodePorts(
+                                pools.stream()
+                                        .flatMap(pool -> pool.members().stream().limit(1))
+                                        .map(ServedMember::address)
+                                        .toList(),
+                                List.of(80, 7401))));
     }
 
     private Port port(int network) {

@@ -42,7 +42,8 @@ public final class ClientRateLoop {
                         intent.links().idle(),
                         intent.links().routes(),
                         Optional.of(PORTS),
-                        intent.links().leasePort()))
+                        intent.links().leasePort(),
+                        intent.links().nodePorts()))
                 .withListeners(intent.listeners().stream()
                         .map(listener -> listener.withClientRate(perSecond))
                         .toList());

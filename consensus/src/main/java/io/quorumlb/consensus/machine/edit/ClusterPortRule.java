@@ -6,7 +6,6 @@ import io.quorumlb.consensus.machine.edit.ConfigValidator.ValidationError;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.ClusterPorts;
-import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -14,7 +13,6 @@ import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * Keeps listeners and probes away from the nodes' {@link ClusterPorts}. Their traffic comes from the cluster's own
- * addresses, so it would pass the firewall that protects those ports.
+ * addresses, so it would pass the firewall that protects those ports. A port range may include them, because the
+ * switch leaves them out.
  *
  * <p>The rule looks only at what a change adds, so a stored configuration that breaks it can still be edited. The state
  * machine applies it to the committed addresses, which no concurrent write can evade. A node applies it to all addresses
@@ -44,14 +43,14 @@ public record ClusterPortRule(ClusterPorts ports, Function<IpAddress, Optional<N
      */
     public record Violation(ObjectRef subject, String field, String message) {}
 
-    /** A listener, or a pool's check or members, and the ports that it uses on a member. */
-    private record Use(ObjectRef user, String field, PortRange ports) {}
+    /** A listener, or a pool's check or members, and the port that it uses on a member. */
+    private record Use(ObjectRef user, String field, int port) {}
 
     /** A use that reaches one cluster port of a node. */
-    private record Exposure(Pool pool, Member member, NodeId node, Use use, int port) {
+    private record Exposure(Pool pool, Member member, NodeId node, Use use) {
         /** Does not name a listener's pool, because the listeners of a service move between its port pools. */
         String identity() {
-            return "%s %s %d".formatted(use.user(), member.key().address(), port);
+            return "%s %s %d".formatted(use.user(), member.key().address(), use.port());
         }
     }
 
@@ -106,17 +105,19 @@ public record ClusterPortRule(ClusterPorts ports, Function<IpAddress, Optional<N
     }
 
     private Stream<Exposure> exposures(Model model, Pool pool) {
-        List<Use> shared = sharedUses(model, pool)
-                .filter(use -> !ports.within(use.ports()).isEmpty())
-                .toList();
+        List<Use> shared = sharedUses(model, pool).filter(this::isClusterPort).toList();
         return model.membersOf(pool.id()).stream()
                 .filter(member -> member.mayServe()
                         && (!shared.isEmpty()
                                 || ports.numbers().contains(member.key().port())))
                 .flatMap(member -> nodeAt.apply(member.key().address()).stream()
                         .flatMap(node -> Stream.concat(ownPortUses(model, pool, member), shared.stream())
-                                .flatMap(use -> ports.within(use.ports()).stream()
-                                        .map(port -> new Exposure(pool, member, node, use, port)))));
+                                .filter(this::isClusterPort)
+                                .map(use -> new Exposure(pool, member, node, use))));
+    }
+
+    private boolean isClusterPort(Use use) {
+        return ports.numbers().contains(use.port());
     }
 
     /** Returns the uses whose ports are the same on every member. */
@@ -124,48 +125,37 @@ public record ClusterPortRule(ClusterPorts ports, Function<IpAddress, Optional<N
         // Port 0 stands for the member's own port.
         return Stream.concat(
                 pool.monitor().port().stream()
-                        .mapToObj(port -> new Use(
-                                ObjectRef.pool(pool.configuredName()), "monitor.port", new PortRange(port, port))),
-                translatingListeners(model, pool).map(listener -> use(listener, 0)));
+                        .mapToObj(port -> new Use(ObjectRef.pool(pool.configuredName()), "monitor.port", port)),
+                listenerUses(model, pool, 0));
     }
 
     private static Stream<Use> ownPortUses(Model model, Pool pool, Member member) {
         int port = member.key().port();
         return Stream.concat(
-                Stream.of(new Use(ObjectRef.pool(pool.configuredName()), "port", new PortRange(port, port))),
-                translatingListeners(model, pool).map(listener -> use(listener, port)));
+                Stream.of(new Use(ObjectRef.pool(pool.configuredName()), "port", port)),
+                listenerUses(model, pool, port));
     }
 
     /** With direct server return a packet keeps the VIP as its destination, and no node listens there. */
-    private static Stream<Listener> translatingListeners(Model model, Pool pool) {
-        return pool.forwarding().returnsDirectly()
-                ? Stream.empty()
-                : model.listenersReaching(pool.id()).stream()
-                        .filter(listener -> !listener.traffic().transport().equals(Optional.of(Protocol.UDP)));
-    }
-
-    private static Use use(Listener listener, int ownPort) {
-        PortRange target = listener.traffic().repliesFrom(ownPort);
-        return new Use(
-                ObjectRef.listener(listener.name()), target.first() < target.last() ? "port" : "member_port", target);
+    private static Stream<Use> listenerUses(Model model, Pool pool, int ownPort) {
+        return model.listenersReaching(pool.id()).stream()
+                .filter(listener -> !pool.forwarding().returnsDirectly()
+                        && !listener.traffic().transport().equals(Optional.of(Protocol.UDP)))
+                .flatMap(listener -> Stream.of(listener.traffic().repliesFrom(ownPort))
+                        .filter(target -> target.first() == target.last())
+                        .map(target -> new Use(ObjectRef.listener(listener.name()), "member_port", target.first())));
     }
 
     private String describe(Exposure exposure) {
         Use use = exposure.use();
-        List<PortRange> others = ports.around(use.ports());
-        return "%s would reach port %d of node %s through member '%s/%s' (%s), but the ports %s of a node belong to the cluster: %s"
+        return "%s would reach port %d of node %s through member '%s/%s' (%s), but the ports %s of a node belong to the cluster: use another port"
                 .formatted(
                         use.user().kind() == ObjectKind.LISTENER ? use.user().describe() : "probes or clients",
-                        exposure.port(),
+                        use.port(),
                         exposure.node(),
                         exposure.pool().configuredName(),
                         exposure.member().name(),
                         exposure.member().key().address(),
-                        ports.numbers(),
-                        others.isEmpty()
-                                ? "use another port"
-                                : others.stream()
-                                        .map(PortRange::toString)
-                                        .collect(Collectors.joining(",", "use the ports ", ", or forwarding direct")));
+                        ports.numbers());
     }
 }

@@ -6,7 +6,6 @@ import static io.quorumlb.consensus.machine.edit.FlatNetwork.listener;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.member;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.node;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.pool;
-import static io.quorumlb.consensus.machine.edit.FlatNetwork.setMode;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.field.PoolFields;
@@ -74,33 +73,22 @@ class ClusterPortRuleTest {
     }
 
     @Test
-    void rangesMustLeaveTheClusterPortsOut() {
-        net.assertRejected(listener("l", "web", VIP, ALL_TCP), "listener.port", "1-7399,7404-7479,7481-65535");
-        net.assertRejected(
-                listener("l", "web", VIP, Traffic.range(Protocol.TCP, 7402, 7500)),
-                "listener.port",
-                "the ports 7404-7479,7481-7500,");
+    void rangesAndOtherTargetsAreAccepted() {
         net.commit(
-                listener("low", "web", VIP, Traffic.range(Protocol.TCP, 1, 7399)),
-                listener("high", "web", VIP, Traffic.range(Protocol.TCP, 7481, 65_535)),
+                listener("all", "web", VIP, ALL_TCP),
+                listener("range", "web", VIP, Traffic.range(Protocol.TCP, 7402, 7500)),
                 listener("udp", "web", VIP, new Traffic.AllPorts(Protocol.UDP)),
                 listener("front", "web", VIP, 7401));
     }
 
     @Test
     void orderOfTheWritesDoesNotMatter() {
-        net.commit(listener("l", "far", VIP, ALL_TCP));
+        net.commit(listener("l", "far", VIP, toMemberPort(7400)));
         net.assertRejected(member("far", "x", NODE, 30_080), "member.address", "listener 'l' would reach port 7400");
         net.assertRejected(
-                new Command.SetWhenEmpty("l", new EmptyPolicy.FallbackPool("web")), "listener.port", "'web/a'");
+                new Command.SetWhenEmpty("l", new EmptyPolicy.FallbackPool("web")), "listener.member_port", "'web/a'");
         net.assertRejected(
                 batch(listener("m", "web", "192.0.2.51", toMemberPort(7401))), "listeners[m].member_port", "node n1");
-    }
-
-    @Test
-    void directPoolServesAllPortsUntilItWouldTranslateThem() {
-        net.commit(setMode("web", Forwarding.DIRECT), listener("l", "web", VIP, ALL_TCP));
-        net.assertRejected(setMode("web", Forwarding.SOURCE_NAT), "listener.port", "port 7400 of node n1");
     }
 
     @Test

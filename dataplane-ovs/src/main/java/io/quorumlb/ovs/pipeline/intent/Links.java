@@ -17,12 +17,14 @@ import java.util.function.ObjIntConsumer;
  *     {@link #ROUTE_DEPTHS} others is left out
  * @param clientRatePorts present while the switch has them
  * @param leasePort the OpenFlow port of the lease gate; present while the switch has it
+ * @param nodePorts the ports of the nodes' controllers
  */
 public record Links(
         List<Port> idle,
         List<ClientRoute> routes,
         Optional<ClientRatePorts> clientRatePorts,
-        Optional<Integer> leasePort) {
+        Optional<Integer> leasePort,
+        NodePorts nodePorts) {
     /** No idle port and no route. */
     public static final Links NONE = new Links(List.of(), List.of());
 
@@ -46,7 +48,7 @@ public record Links(
 
     /** Creates the links of a switch without the ports that lead to nftables. */
     public Links(List<Port> idle, List<ClientRoute> routes) {
-        this(idle, routes, Optional.empty(), Optional.empty());
+        this(idle, routes, Optional.empty(), Optional.empty(), NodePorts.NONE);
     }
 
     /** Passes each route of a port with the number of that port's routes that contain it. */

@@ -14,6 +14,9 @@ public final class MemberPriority {
     /** Source NAT: the first packet of a UDP flow, on the kernel datapath. */
     public static final Priority FIRST_DATAGRAM = Priority.of(PipelineTable.MEMBER, 200);
 
+    /** Drops what a port range would send to a node's cluster port. */
+    public static final Priority NODE_PORT = Priority.of(PipelineTable.MEMBER, 150);
+
     /** One listener and member, in every forwarding mode. */
     public static final Priority MEMBER = Priority.of(PipelineTable.MEMBER, 100);
 

@@ -17,6 +17,7 @@ import io.quorumlb.ovs.install.PacketTracer;
 import io.quorumlb.ovs.pipeline.counter.DropCause;
 import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import io.quorumlb.ovs.pipeline.intent.Links;
+import io.quorumlb.ovs.pipeline.intent.NodePorts;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
@@ -72,7 +73,7 @@ public class LeasePacketsTest extends ThreeNodeFixture {
     @Override
     SwitchIntent intent(int node, List<ServedListener> listeners, List<ServedPool> pools) {
         return super.intent(node, listeners, pools)
-                .withLinks(new Links(List.of(), List.of(), Optional.empty(), Optional.of(GATE_PORT)));
+                .withLinks(new Links(List.of(), List.of(), Optional.empty(), Optional.of(GATE_PORT), NodePorts.NONE));
     }
 
     private static void write(int node, LeaseUpdate update) {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
@@ -16,6 +17,7 @@ import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.intent.ClientRatePorts;
 import io.quorumlb.ovs.pipeline.intent.ClientRoute;
 import io.quorumlb.ovs.pipeline.intent.Links;
+import io.quorumlb.ovs.pipeline.intent.NodePorts;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import java.util.ArrayList;
@@ -60,7 +62,12 @@ final class LinkIntents {
                         .toList(),
                 ClientRatePorts.in(snapshot.ports()),
                 Optional.ofNullable(snapshot.ports().get(LeaseUpdate.SWITCH_PORT))
-                        .map(SwitchPort::number));
+                        .map(SwitchPort::number),
+                new NodePorts(
+                        inputs.cluster().nodes().members().values().stream()
+                                .map(ClusterNode::address)
+                                .toList(),
+                        inputs.cluster().nodes().ports().numbers()));
     }
 
     /** Returns a link's routes through another router than its default one, and the more specific routes inside them. */
