@@ -248,6 +248,28 @@ class ArpBudgetTest {
     }
 
     @Test
+    void firstHostsOfADeadRackAreFoundBeforeAllHaveBeenAsked() {
+        start(IpFamily.IPV4);
+        addPingedMembers(60, _ -> true);
+
+        sim.nodes().forEach(node -> members.forEach(node.hosts::remove));
+
+        sim.until(() -> members.stream().anyMatch(member -> allFindAbsent(member, true)), SECOND.multipliedBy(6));
+    }
+
+    @Test
+    void pollingResumesWhenTooFewHostsRemainForPings() {
+        start(IpFamily.IPV4);
+        addPingedMembers(4, _ -> true);
+
+        sim.log.operator(Command.setMemberMac("app", "m4", Optional.of(HOST)));
+        sim.run(SECOND.multipliedBy(2));
+
+        assertFalse(sim.node(N1).state().neighbours().byKey().values().stream()
+                .anyMatch(known -> known.configured().isEmpty() && known.isWatched()));
+    }
+
+    @Test
     void hostsThatDropOrLimitPingsStayUpAndGetNoFurtherPings() {
         start(IpFamily.IPV4);
         List<IpAddress> pinged = new ArrayList<>();

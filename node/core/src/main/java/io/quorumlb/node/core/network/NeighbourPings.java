@@ -50,7 +50,23 @@ public final class NeighbourPings {
                 due.add(hosts.get(index));
             }
             step.settings().attachments().forEach(link -> send(step, link, due));
+        } else {
+            resumePolling(step, hosts);
         }
+    }
+
+    /** A host that has replied is rarely polled, which must end with the pings. */
+    private static void resumePolling(StepContext step, List<NeighbourKey> hosts) {
+        SortedMap<NeighbourKey, Neighbour> changed = new TreeMap<>();
+        for (NeighbourKey key : hosts) {
+            Neighbour known = step.neighbours().byKey().get(key);
+            if (known != null && known.isWatched()) {
+                changed.put(
+                        key,
+                        known.withPing(Ping.Result.NONE).with(known.polling().dueBy(step.now)));
+            }
+        }
+        step.setNeighbours(step.neighbours().with(changed));
     }
 
     private static List<NeighbourKey> hosts(StepContext step) {

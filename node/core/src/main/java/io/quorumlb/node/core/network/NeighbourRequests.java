@@ -50,6 +50,9 @@ final class NeighbourRequests {
     private static final Comparator<Map.Entry<NeighbourKey, Neighbour>> ORDER =
             Map.Entry.comparingByValue(Comparator.comparing((Neighbour known) -> known.role() != Role.ROUTER)
                     .thenComparing(known -> known.polling().priority())
+                    // The lost pings of a whole rack must not delay a failed probe, or the retries for its first hosts.
+                    .thenComparing(known -> known.ping() == Neighbour.Ping.Result.LOST
+                            && known.polling().unanswered() == 0)
                     .thenComparingLong(known -> known.polling().next().nanos()));
 
     private final StepContext step;
