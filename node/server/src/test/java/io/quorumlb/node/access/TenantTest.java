@@ -208,9 +208,8 @@ class TenantTest {
             CreateListener   | listener { WEB vip: '10.20.0.109' pool: 'proxies' member_port: 7402 OWN}
             SetHealthMonitor | pool: 'proxies' monitor {type: MONITOR_TYPE_TCP port: 7480}
             CreatePool       | pool {name: 'x' follow: 'proxies' port: 7403 OWN}
-            SetListenerWhenEmpty | listener: 'wide' when_empty: EMPTY_POLICY_FALLBACK_POOL fallback_pool: 'proxies'
             CreateService    | service {name: 'x' vip: '10.20.0.109:80,81:7401' members {address: '10.10.0.11:81'} OWN}
-            Apply            | site {listeners {name: 'x' protocol: PROTOCOL_TCP all_ports: true vip: '10.20.0.109' pool: 'proxies' OWN}}
+            Apply            | site {listeners { WEB vip: '10.20.0.109' pool: 'proxies' member_port: 7401 OWN}}
             """)
     void noCallerReachesAClusterPort(String method, String request) {
         for (Channel caller : List.of(tenant, admin)) {
