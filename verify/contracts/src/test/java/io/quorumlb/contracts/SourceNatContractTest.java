@@ -181,7 +181,7 @@ class SourceNatContractTest {
             exchange(request, ACK, reply, FIN);
             exchange(request, ACK, reply, ACK);
             reopen();
-            exchange(request, ACK, reply, RST);
+            exchange(request, ACK, reply, RST | ACK);
             reopen();
         }
 
