@@ -118,6 +118,19 @@ public final class MonitorSecrets {
         return resolved.build();
     }
 
+    /** Returns the monitor with the stored secrets in place of its own, or with none if the two have different ones. */
+    public static HealthMonitor withoutGuesses(HealthMonitor monitor, HealthMonitor stored) {
+        HealthMonitor.Builder given = monitor.toBuilder();
+        if (repeatsPayload(stored) && !monitor.getExpect().isEmpty()) {
+            given.setExpect(MASK_BYTES);
+        }
+        try {
+            return resolved(masked(given.build()), stored);
+        } catch (UnresolvedMaskException _) {
+            return omitted(given.build());
+        }
+    }
+
     /** The public part may change, but not so that it would show any of the secret. */
     private static String resolvePath(String path, String stored) {
         String secret = SecretPaths.secret(stored);

@@ -2,6 +2,7 @@ package io.quorumlb.node.access;
 
 import static io.quorumlb.node.api.ApiCalls.call;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Channel;
@@ -20,6 +21,7 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -158,7 +160,9 @@ class ProbeSecretsTest {
                 "DiffRevisions", "from_revision: 1",
                 "ListAuditRecords", "",
                 "Undo", "dry_run: true revision: " + lastChange,
-                "Apply", "dry_run: true site { pools { name: 'web' slots: 256 %s } }".formatted(monitor("guess")));
+                "Apply",
+                        "dry_run: true site { pools { name: 'web' slots: 256 %s } }"
+                                .formatted(MONITOR.formatted("X-Other", "guess")));
         for (Channel caller : List.of(viewer, operator)) {
             history.forEach((method, request) -> assertMasked(call(caller, method, request)));
         }
@@ -177,6 +181,18 @@ class ProbeSecretsTest {
                         "SetHealthMonitor",
                         "pool: 'web' " + MONITOR.formatted("Authorization: s3cret", "x")));
         assertMasked(call(viewer, "ListAuditRecords", ""));
+    }
+
+    /** With a further header, the monitor differs in any case, but the changed fields could tell. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "headers { key: 'X-Other' value: 'x' }"})
+    void dryRunOfAViewerConfirmsNoGuess(String more) throws IOException {
+        UnaryOperator<String> apply = guess -> "dry_run: true site { pools { name: 'web' slots: 256 %s } }"
+                .formatted(monitor(guess).replace("rise: 1", more + " rise: 1"));
+
+        assertEquals(call(viewer, "Apply", apply.apply("wrong")), call(viewer, "Apply", apply.apply("s3cret-new")));
+        assertNotEquals(
+                call(operator, "Apply", apply.apply("wrong")), call(operator, "Apply", apply.apply("s3cret-new")));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.quorumlb.node.api.call;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.ModelCodec;
@@ -15,6 +16,7 @@ import io.quorumlb.service.MonitorSecrets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -82,20 +84,29 @@ public final class ProbeSecrets {
     }
 
     /**
-     * Returns a monitor in which each mask is replaced by the secret of the pool's current monitor.
+     * Returns a monitor in which each mask is replaced by the secret of the pool's current monitor. For a caller who
+     * cannot write the pool, so is each secret: whether the request changes anything would confirm a guess.
      *
      * @param field path of the monitor in the request
      * @throws io.grpc.StatusRuntimeException INVALID_ARGUMENT if there is no such secret
      */
     public static HealthMonitor resolveMasks(String field, HealthMonitor monitor, String pool, Model model) {
-        if (!MonitorSecrets.hasMask(monitor)) {
+        var existing = model.pool(pool);
+        Optional<Caller> outsider = CallContext.author()
+                .map(author -> author.caller())
+                .filter(caller -> existing.isPresent()
+                        && !caller.role().covers(Role.OPERATOR)
+                        && !(caller.isConfined()
+                                && caller.selector()
+                                        .matches(existing.get().meta().labels())));
+        if (outsider.isEmpty() && !MonitorSecrets.hasMask(monitor)) {
             return monitor;
         }
-        HealthMonitor stored = model.pool(pool)
-                .map(existing -> ModelCodec.toWire(existing).getMonitor())
-                .orElse(HealthMonitor.getDefaultInstance());
+        HealthMonitor stored =
+                existing.map(found -> ModelCodec.toWire(found).getMonitor()).orElse(HealthMonitor.getDefaultInstance());
         try {
-            return MonitorSecrets.resolved(monitor, stored);
+            HealthMonitor resolved = MonitorSecrets.resolved(monitor, stored);
+            return outsider.isPresent() ? MonitorSecrets.withoutGuesses(resolved, stored) : resolved;
         } catch (MonitorSecrets.UnresolvedMaskException e) {
             String path = field + "." + e.field();
             throw ApiErrors.invalid(
