@@ -115,6 +115,9 @@ public final class PathResults {
                 && isHeldBySilentNode(step, route.check().source())) {
             return false; // The member's reply goes to that node, which may be unable to relay it.
         }
+        if (outcome == PathCheck.Outcome.TIMED_OUT && mayBeTakenOver(step)) {
+            return false; // The same, for a holder that this node does not know of.
+        }
         return path.failure().isPresent()
                 || FAILING.of(step.paths().histories()).orElse(0) < BLOCKED_MAX;
     }
@@ -124,6 +127,20 @@ public final class PathResults {
         return cluster.gateways().stream()
                 .filter(gateway -> cluster.addressesOf(gateway).contains(source))
                 .anyMatch(gateway -> PeerPathProbe.silent(step, cluster.ownerOf(gateway)));
+    }
+
+    /** Returns true if another node may have this node's source addresses without its knowledge. */
+    private static boolean mayBeTakenOver(StepContext step) {
+        if (step.log().isLeaderless()) {
+            return true; // A quorum may have moved them.
+        }
+        // A peer behind a partition holds them provisionally only if it cannot reach this node through a router either.
+        boolean partitioned = step.settings().forwarders().stream()
+                .anyMatch(node -> !node.equals(step.settings().self()) && PeerPathProbe.silent(step, node));
+        return step.network().links().all().stream()
+                .filter(link ->
+                        link.target().router().isPresent() && link.responder().isPresent())
+                .anyMatch(link -> link.lost() || (partitioned && link.isSilent(step.now)));
     }
 
     private static PathHistory.Contrast contrast(StepContext step, int id, PathHistory path) {
