@@ -5,20 +5,14 @@ When standard input closes, every open connection sends a last request, and the 
 Times are nanoseconds of CLOCK_MONOTONIC, which the lab's containers share with the host.
 """
 import asyncio
-import contextlib
-import ctypes
 import dataclasses
 import errno
-import fcntl
-import ipaddress
 import json
 import random
 import socket
-import struct
-import subprocess
 import sys
 import time
-from typing import Any, Coroutine, Iterator
+from typing import Any, Coroutine
 
 SHORT_PER_SECOND = 5
 STALL_NANOS = 1_000_000_000
@@ -43,9 +37,11 @@ SHORT = Habit("SHORT", 0, (0, 0), (0, 0))
 FRAGMENTED = Habit("FRAGMENTED", 2, (0.6, 1.0), (20, 180))
 FRAGMENTED_BYTES = 3000
 DISTANT = Habit("DISTANT", 8, (0.1, 2.0), (0, 8))
+# The DSCP values for which storm_distance.py delays the packets of the client or of the members, by 0.3 s and 0.1 s more for each.
+DISTANT_CLIENT, DISTANT_MEMBER = range(1, 19), range(21, 39)
 # The silences stay below the idle timeouts, which are 60 s in the storm's pools.
 HABITS = {
-    "tcp": (Habit("LONG", 8, (0.6, 1.0), (20, 180)), Habit("IDLE", 12, (10, 45), (30, 180))),
+    "tcp": (Habit("LONG", 8, (0.6, 1.0), (20, 180)), Habit("IDLE", 12, (10, 45), (30, 180)), DISTANT),
     "udp": (Habit("LONG", 4, (0.6, 1.0), (20, 180)), Habit("IDLE", 4, (5, 20), (30, 180)), FRAGMENTED),
 }
 
@@ -58,75 +54,10 @@ class Listener:
     port: int
 
 
-class DistantPath:
-    """Delays the packets of marked sockets, and repeats some. They leave through a veth pair, which needs no netem."""
-
-    NAME, FAR_END = "distant", "distant-end"
-    # The sockets' mark, and the number of its routing table.
-    MARK = 77
-    JITTER, REPEATED = 0.15, 0.1
-    ETH_P_ALL, SIOCETHTOOL, ETHTOOL_STXCSUM = 3, 0x8946, 0x17
-
-    def __init__(self, seed: str) -> None:
-        self.random = random.Random(seed)
-
-    @staticmethod
-    def delay(port: int) -> float:
-        """Returns the usual delay of a client port, from 0.3 to 2 s."""
-        return 0.3 + port % 35 * 0.05
-
-    @staticmethod
-    def ip(command: str, check: bool = True) -> str:
-        return subprocess.run(["ip", *command.split()], check=check, capture_output=True, text=True).stdout
-
-    def remove(self) -> None:
-        for command in f"link delete {self.NAME}", f"-4 rule delete table {self.MARK}", f"-6 rule delete table {self.MARK}":
-            self.ip(command, check=False)
-
-    @contextlib.contextmanager
-    def to(self, addresses: set[str]) -> Iterator[None]:
-        self.remove()  # of a program that was killed
-        with contextlib.ExitStack() as stack:
-            stack.callback(self.remove)
-            self.ip(f"link add {self.NAME} arp off type veth peer name {self.FAR_END}")
-            for command in f"link set {self.FAR_END} up", f"link set {self.NAME} up":
-                self.ip(command)
-            for version in {ipaddress.ip_address(address).version for address in addresses}:
-                self.ip(f"-{version} rule add fwmark {self.MARK} table {self.MARK}")
-            for address in addresses:
-                source = json.loads(self.ip(f"-json route get {address}"))[0]["prefsrc"]
-                self.ip(f"route add {address} dev {self.NAME} src {source} table {self.MARK}")
-            tap = stack.enter_context(socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK))
-            tap.bind((self.FAR_END, self.ETH_P_ALL))
-            # The captured packets must have their checksums.
-            off = (ctypes.c_uint32 * 2)(self.ETHTOOL_STXCSUM, 0)
-            fcntl.ioctl(tap, self.SIOCETHTOOL, struct.pack("16sP16x", self.NAME.encode(), ctypes.addressof(off)))
-            asyncio.get_running_loop().add_reader(tap, self.hold, tap)
-            stack.callback(asyncio.get_running_loop().remove_reader, tap)
-            yield
-
-    def hold(self, tap: socket.socket) -> None:
-        packet = tap.recv(65536)
-        ipv4 = packet[0] >> 4 == 4
-        # The kernel sends IPv6 multicasts on every new device.
-        if packet[9 if ipv4 else 6] == socket.IPPROTO_TCP:
-            family, destination, tcp = (socket.AF_INET, packet[16:20], 20) if ipv4 else (socket.AF_INET6, packet[24:40], 40)
-            usual = self.delay(int.from_bytes(packet[tcp:tcp + 2], "big"))
-            for _ in range(2 if self.random.random() < self.REPEATED else 1):
-                delay = usual * self.random.uniform(1 - self.JITTER, 1 + self.JITTER)
-                asyncio.get_running_loop().call_later(delay, self.send, family, socket.inet_ntop(family, destination), packet)
-
-    @staticmethod
-    def send(family: int, destination: str, packet: bytes) -> None:
-        # A fault can make the destination unreachable, which loses the packet.
-        with socket.socket(family, socket.SOCK_RAW, socket.IPPROTO_RAW) as raw, contextlib.suppress(OSError):
-            raw.sendto(packet, (destination, 0))
-
-
 class Connection:
     """One TCP connection or UDP flow, and its record."""
 
-    def __init__(self, listener: Listener, pattern: str) -> None:
+    def __init__(self, listener: Listener, pattern: str, dscp: int) -> None:
         self.listener = listener
         self.requests = 0
         now = time.monotonic_ns()
@@ -137,8 +68,9 @@ class Connection:
                                   socket.SOCK_STREAM if listener.transport == "tcp" else socket.SOCK_DGRAM)
         self.sock.setblocking(False)
         self.distant = pattern == DISTANT.pattern
-        if self.distant:
-            self.sock.setsockopt(socket.SOL_SOCKET, socket.SO_MARK, DistantPath.MARK)
+        self.delay = 0.3 + 0.1 * DISTANT_CLIENT.index(dscp) if dscp in DISTANT_CLIENT else 0
+        option = (socket.IPPROTO_IPV6, socket.IPV6_TCLASS) if ":" in listener.address else (socket.IPPROTO_IP, socket.IP_TOS)
+        self.sock.setsockopt(option[0], option[1], dscp << 2)
 
     async def open(self) -> None:
         try:
@@ -148,7 +80,7 @@ class Connection:
             self.record["source"] = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
         if self.listener.transport == "tcp":
             # A distant client's ACK has yet to arrive.
-            self.record["established"] = time.monotonic_ns() + (int(DistantPath.delay(port) * 1e9) if self.distant else 0)
+            self.record["established"] = time.monotonic_ns() + int(self.delay * 1e9)
 
     async def exchange_tcp(self) -> str:
         loop = asyncio.get_running_loop()
@@ -219,7 +151,6 @@ class Traffic:
 
     def __init__(self, seed: str) -> None:
         self.random = random.Random(seed)
-        self.path = DistantPath(seed)
         self.stopped = asyncio.Event()
         self.tasks = asyncio.TaskGroup()
 
@@ -236,7 +167,8 @@ class Traffic:
 
     async def connect(self, listener: Listener, habit: Habit) -> None:
         end = time.monotonic() + self.random.uniform(*habit.lifetime)
-        connection = Connection(listener, habit.pattern)
+        dscp = self.random.choice([*DISTANT_CLIENT, *DISTANT_MEMBER]) if habit == DISTANT else 0
+        connection = Connection(listener, habit.pattern, dscp)
         with connection.sock:
             await connection.request()
             while connection.record["outcome"] == "OK" and time.monotonic() < end and not self.stopped.is_set():
@@ -267,14 +199,12 @@ class Traffic:
 
         loop.add_reader(sys.stdin, stop)
         print(json.dumps({"started": time.monotonic_ns()}), flush=True)
-        distant = [each for each in listeners if each.transport == "tcp" and not ipaddress.ip_address(each.address).is_loopback]
-        with self.path.to({each.address for each in distant}) if distant else contextlib.nullcontext():
-            async with self.tasks:
-                for listener in listeners:
-                    self.spawn(self.open_short(listener))
-                    for habit in HABITS[listener.transport] + ((DISTANT,) if listener in distant else ()):
-                        for _ in range(habit.count):
-                            self.spawn(self.keep_open(listener, habit))
+        async with self.tasks:
+            for listener in listeners:
+                self.spawn(self.open_short(listener))
+                for habit in HABITS[listener.transport]:
+                    for _ in range(habit.count):
+                        self.spawn(self.keep_open(listener, habit))
 
 
 def main() -> None:

@@ -42,6 +42,8 @@ x-peer: &peer
 x-lab-bridges: &lab-bridges "qlb-uplink:qlb-p2:qlb-p3:qlb-client"
 
 x-member-sysctls: &member-sysctls
+  # The storm selects its distant connections by their DSCP value.
+  net.ipv4.tcp_reflect_tos: 1
   net.ipv4.ip_forward: 0
   # The storm's tunnel interface receives packets of clients whose route is elsewhere.
   net.ipv4.conf.default.rp_filter: 2

@@ -37,6 +37,8 @@ x-member: &member
   sysctls:
     <<: *ipv6
     net.ipv4.ip_forward: 0
+    # The storm selects its distant connections by their DSCP value.
+    net.ipv4.tcp_reflect_tos: 1
     # The storm's tunnel interface receives packets of clients whose route is elsewhere.
     net.ipv4.conf.default.rp_filter: 2
     # Direct return: the member has the VIP of pool web2, but must not answer ARP requests for it.

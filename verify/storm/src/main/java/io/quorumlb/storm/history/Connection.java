@@ -63,7 +63,7 @@ public record Connection(
         IDLE,
         /** UDP only: as {@code LONG}, but all datagrams after the first exchange are fragmented. */
         FRAGMENTED,
-        /** TCP only: a few requests of a client whose packets are 0.3 to 2 s late, and sometimes repeated. */
+        /** TCP only: a few requests of a connection whose client's or member's packets are 0.3 to 2 s late, and sometimes repeated. */
         DISTANT
     }
 

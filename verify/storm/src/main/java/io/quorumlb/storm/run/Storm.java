@@ -10,6 +10,7 @@ import io.quorumlb.storm.run.api.Reads;
 import io.quorumlb.storm.run.api.Workload;
 import io.quorumlb.storm.run.external.NameServer;
 import io.quorumlb.storm.run.external.WebhookReceiver;
+import io.quorumlb.storm.run.lab.DistantHosts;
 import io.quorumlb.storm.run.lab.LabSetup;
 import io.quorumlb.storm.run.lab.Shell;
 import io.quorumlb.storm.run.lab.StepResult;
@@ -124,7 +125,8 @@ final class Storm {
             try {
                 awaitWatchers(0);
                 var _ = readConfiguration(Layout.NODES.getFirst());
-                try (var sending = new Workers(this::fail)) {
+                try (var _ = DistantHosts.start(lab.shell(), lab.checkout(), plan.seed());
+                        var sending = new Workers(this::fail)) {
                     var traffic = new Traffic(lab.shell(), lab.checkout(), recorder);
                     sending.start("traffic", signal -> traffic.run(plan.seed(), setup.listeners(), signal));
                     startServers(sending);

@@ -76,7 +76,7 @@ public final class Traffic {
     }
 
     /** The program ends when its input closes, also if this process is killed. */
-    private static void closeInput(Process process) {
+    static void closeInput(Process process) {
         try {
             process.getOutputStream().close();
         } catch (IOException _) {
