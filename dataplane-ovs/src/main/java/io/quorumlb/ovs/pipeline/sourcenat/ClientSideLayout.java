@@ -47,5 +47,8 @@ public final class ClientSideLayout {
     /** In the label's high half: the member's next ACK, SYN-ACK or reset goes to the controller, and clears this bit. */
     public static final long LABEL_HIGH_PROBED = 1L << 48;
 
+    /** In the label's high half, on the userspace datapath: this switch has opened the connection, and seen no reply. */
+    public static final long LABEL_HIGH_UNANSWERED = 1L << 49;
+
     private ClientSideLayout() {}
 }

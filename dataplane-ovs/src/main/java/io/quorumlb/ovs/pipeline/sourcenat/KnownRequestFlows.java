@@ -183,6 +183,11 @@ final class KnownRequestFlows {
         if (intent.datapath() == DatapathType.SYSTEM) {
             upkeep(UpkeepPriority.RETRY, inState(syn, NEW, 0), Stage.RETRY.set());
         } else {
+            flows.add(
+                    UpkeepPriority.EARLY_ACK,
+                    marked(TcpFlags.plainAck(family), 0, CARRIED | COPIED).with(SourceNatState.UNANSWERED),
+                    SourceNatFlows.REJECTED_ACK,
+                    SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
             // A listing of this datapath cannot tell a handshake from an idle connection that has had a duplicate SYN.
             for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {
                 restart(

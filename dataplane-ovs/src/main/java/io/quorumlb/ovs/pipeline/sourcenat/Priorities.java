@@ -95,6 +95,9 @@ final class Priorities {
     static final class UpkeepPriority {
         static final Priority SHORT_LIVED = Priority.of(UPKEEP, 250);
 
+        /** Userspace datapath: withholds an ACK that precedes the SYN-ACK, and so belongs to a peer's handshake. */
+        static final Priority EARLY_ACK = Priority.of(UPKEEP, 220);
+
         /** A SYN for a copied connection without a FIN. */
         static final Priority DUPLICATE_SYN = Priority.of(UPKEEP, 210);
 
@@ -226,6 +229,9 @@ final class Priorities {
 
         /** Withholds the reset that rejects the ACK of a young connection, which may belong to a peer's handshake. */
         static final Priority REJECTED_ACK = Priority.of(REPLY_UPKEEP, 115);
+
+        /** Userspace datapath: records that a handshake has been answered. */
+        static final Priority FIRST_SYN_ACK = Priority.of(REPLY_UPKEEP, 112);
 
         static final Priority REPEATED_FIN = Priority.of(REPLY_UPKEEP, 110);
 

@@ -33,7 +33,7 @@ public final class SourceNatFlows {
     /** The cookie of an untranslated SYN-ACK to a source address that this node has taken over. */
     public static final long PEER_HANDSHAKE = Cookie.of(Cookie.Kind.REPORT, 0, PipelineTable.CLIENT_REPLY.id());
 
-    /** The cookie of a withheld reset, with which a member has rejected the ACK of a young connection. */
+    /** The cookie of a withheld packet that shows an ACK not to fit its young connection: the ACK, or a member's reset. */
     public static final long REJECTED_ACK = Cookie.of(Cookie.Kind.REPORT, 0, PipelineTable.CLIENT_HOP.id());
 
     /** The registers that a repaired ICMPv6 error needs to continue. */

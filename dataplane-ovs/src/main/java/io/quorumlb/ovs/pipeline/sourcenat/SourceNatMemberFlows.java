@@ -140,6 +140,11 @@ final class SourceNatMemberFlows {
         var actions = new ActionList(toSegment, SourceNatState.slotToBucket(severalSources));
         long cookie = cookie(Cookie.Kind.MEMBER, member);
         if (intent.datapath() == DatapathType.NETDEV) {
+            if (!listener.matchesUdp()) {
+                record = new ActionList(record)
+                        .then(SourceNatState.setUnanswered(true))
+                        .actions();
+            }
             actions = actions.then(
                     Registers.PATH.on(SourceNatState.CHECK).set(),
                     new Action.Conntrack(zone, PipelineTable.UPKEEP.id(), true, record).with(toMember));

@@ -179,6 +179,14 @@ public final class SourceNatReplyFlows {
                 marked(TcpFlags.rstWithoutAck(family), CARRIED, COPIED | MEMBER_FIN),
                 SourceNatFlows.REJECTED_ACK,
                 SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
+        if (intent.datapath() == DatapathType.NETDEV) {
+            Action answered = SourceNatState.commit(intent.zones().clientSide(), SourceNatState.setUnanswered(false));
+            add(
+                    ReplyUpkeepPriority.FIRST_SYN_ACK,
+                    marked(TcpFlags.synAck(family), 0, 0).with(SourceNatState.UNANSWERED),
+                    new ActionList(SourceNatState.toClient()).then(answered, call(PipelineTable.CLIENT_HOP)),
+                    flows);
+        }
         // These test the ACK flag too, so that the replies of young and of copied connections share a megaflow mask.
         for (Match reset : List.of(TcpFlags.rstWithAck(family), TcpFlags.rstWithoutAck(family))) {
             for (int missing : List.of(CLIENT_FIN, MEMBER_FIN)) {

@@ -110,7 +110,17 @@ final class SourceNatState {
     /** Ends the wait for the response to a probe, within a commit. */
     static final Action CLEAR_PROBED = new Action.SetField(Field.CT_LABEL, 0, 0, ClientSideLayout.LABEL_HIGH_PROBED, 0);
 
+    /** Matches a connection whose member has not replied. Linux knows that by itself, and takes its ACKs for invalid. */
+    static final Match.Term UNANSWERED = new Match.Term(
+            Field.CT_LABEL, ClientSideLayout.LABEL_HIGH_UNANSWERED, 0, ClientSideLayout.LABEL_HIGH_UNANSWERED, 0);
+
     private SourceNatState() {}
+
+    /** Returns the action that sets or clears {@link #UNANSWERED} within a commit. */
+    static Action setUnanswered(boolean value) {
+        long bit = ClientSideLayout.LABEL_HIGH_UNANSWERED;
+        return new Action.SetField(Field.CT_LABEL, value ? bit : 0, 0, bit, 0);
+    }
 
     /** Returns true if most flows of a listener are one request and one response, which no copy would help. */
     static boolean isSingleExchange(ServedListener listener) {

@@ -3,6 +3,7 @@ package io.quorumlb.ovs.sourcenat.reset;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.RESET;
 
+import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.PacketInResponse;
 import io.quorumlb.ovs.packet.TcpHeader;
@@ -10,13 +11,16 @@ import io.quorumlb.ovs.sourcenat.context.NatContext;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
 import io.quorumlb.ovs.sourcenat.table.ReportedPacket;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * Handles the resets with which members reject the ACK of a young connection, and which the switch withholds. A distant
- * client repeats its SYN before the SYN-ACK arrives. If its packets move in between, two nodes open a handshake, and the
- * ACK for the first one reaches the second.
+ * Handles the ACKs that do not fit their young connection. A client repeats its SYN if either end is distant. If its packets
+ * move in between, two nodes open a handshake, and the ACK for the first one reaches the second. The switch then withholds
+ * the member's reset, or the ACK itself if that precedes the second SYN-ACK.
  */
 public final class RejectedAcks {
     private RejectedAcks() {}
@@ -25,13 +29,18 @@ public final class RejectedAcks {
      * Deletes the rejected connections, and provokes another ACK. That is an {@linkplain UnknownPackets unknown packet}: it
      * completes a peer's handshake, or else the client is reset. If a copy has arrived meanwhile, its member decides.
      */
-    public static void retry(NatContext context, List<ReportedPacket> resets) throws DatapathException {
+    public static void retry(NatContext context, List<ReportedPacket> withheld) throws DatapathException {
+        Map<Tuple, ReportedPacket> byRequest = new LinkedHashMap<>();
+        withheld.forEach(packet -> byRequest.put(packet.original(), packet));
+        Iterator<Optional<ClientSide>> found =
+                context.table().clientSides(List.copyOf(byRequest.keySet())).iterator();
         List<ClientSide> deletions = new ArrayList<>();
         List<PacketInResponse> probes = new ArrayList<>();
-        for (Optional<ClientSide> found : context.table()
-                .clientSides(
-                        resets.stream().map(ReportedPacket::original).distinct().toList())) {
-            found.ifPresent(client -> {
+        for (ReportedPacket packet : byRequest.values()) {
+            // The userspace datapath cannot find a handshake, but a request describes it.
+            Optional<ClientSide> rejected = found.next()
+                    .or(() -> packet.isReply() ? Optional.empty() : Optional.of(packet.clientSide(packet.tuple(), 0)));
+            rejected.ifPresent(client -> {
                 if (!client.state().isCopied()) {
                     // The connection log takes its reason from the mark.
                     deletions.add(client.marked(CLOSED | RESET, 0));

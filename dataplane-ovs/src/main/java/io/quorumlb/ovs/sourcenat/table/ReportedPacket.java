@@ -35,7 +35,7 @@ public record ReportedPacket(IncomingFrame frame, TransportFrame headers, Tuple 
         return Cookie.isKind(frame.cookie(), kind);
     }
 
-    boolean isReply() {
+    public boolean isReply() {
         return (frame.register(Field.CT_STATE) & ConntrackState.REPLY) != 0;
     }
 

@@ -145,6 +145,37 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         }
     }
 
+    /** The same with a distant member, whose responses to node 2 come after that node would have copied its handshake. */
+    @ParameterizedTest
+    @EnumSource
+    void ackThatPrecedesTheSecondSynAckCompletesTheFirstHandshake(IpFamily tested) throws DatapathException {
+        family = tested;
+        serve(pool(1));
+        steer(2, 1);
+        String ip = family == IpFamily.IPV4 ? "ip" : "ip6";
+        Namespace router = net.router().namespace();
+        Namespace member = net.member(1).namespace();
+        router.run(
+                "nft",
+                "table %s twice { chain forward { type filter hook forward priority 0; tcp flags syn / syn,ack dup to %s device eth0; }; }"
+                        .formatted(ip, FlatFixture.node(family, 1)));
+        // The first SYN-ACK is lost, so that node 2 has opened its handshake before the ACK.
+        member.run("nft", """
+                table inet far { chain output { type filter hook output priority 0;
+                    %1$s daddr %2$s meta l4proto tcp drop
+                    %1$s daddr %3$s tcp flags syn,ack / syn,ack quota until 90 bytes drop
+                }; }""".formatted(ip, gateway(family, 2), gateway(family, 1)));
+        try {
+            Connection open = connect(net.farClient(), 80);
+
+            awaitCopied(open);
+            assertEquals(FlatHost.OK, open.echo(20_000));
+        } finally {
+            router.run("nft", "delete table %s twice".formatted(ip));
+            member.run("nft", "delete table inet far");
+        }
+    }
+
     /** The client sends nothing after its ACK, so only the controller's probe can tell it. */
     @ParameterizedTest
     @EnumSource
