@@ -36,7 +36,8 @@ class UpgradeCheckTest {
     @BeforeEach
     void install() throws IOException {
         file = Files.createDirectories(root.resolve("etc/quorumlb")).resolve("node.yaml");
-        Files.createFile(Files.createDirectories(root.resolve("usr/bin")).resolve("lbnode"));
+        Files.createFile(Files.createDirectories(root.resolve("usr/lib/quorumlb-node/bin"))
+                .resolve("lbnode"));
     }
 
     static Stream<String> open() {
@@ -93,7 +94,7 @@ class UpgradeCheckTest {
         for (String action : List.of("install", "abort-upgrade", "1")) {
             assertEquals(0, preinst(action), action);
         }
-        Files.delete(root.resolve("usr/bin/lbnode"));
+        Files.delete(root.resolve("usr/lib/quorumlb-node/bin/lbnode"));
         assertEquals(0, preinst("upgrade"), "only lbctl is installed");
     }
 
