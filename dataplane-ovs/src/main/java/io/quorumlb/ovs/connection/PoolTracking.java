@@ -10,8 +10,8 @@ import java.util.TreeSet;
 /**
  * What the connection table needs to know about a pool.
  *
- * @param epoch identifies the pool's handover, 1..65535; 0 outside a handover. A TCP entry counts only in the epoch in
- *     which it was made
+ * @param epoch identifies the pool's handover, 1..65535; 0 outside a handover. An entry counts only in the epoch in
+ *     which it was made, unless it is of a UDP flow that is always tracked
  * @param previousOwners for each tracked slot, the member that keeps the connections without an entry; no owner for
  *     the other slots. It may have more slots than the pool's table, never fewer
  * @param learning the tracked slots in which a UDP flow without an entry also counts as older than the change

@@ -50,12 +50,12 @@ public final class TrackingScope {
         if (listener == null || pool == null || pool.forwarding() == Forwarding.SOURCE_NAT) {
             return Relevance.OBSOLETE;
         }
-        boolean udp = entry.protocol() == Protocol.UDP;
-        boolean always = sharingListeners.contains(listener.id()) || (udp && listener.remembered());
+        boolean always =
+                sharingListeners.contains(listener.id()) || (entry.protocol() == Protocol.UDP && listener.remembered());
         if (!always && epoch(pool) == 0) {
             return Relevance.OBSOLETE;
         }
-        return listener.reaches(pool.id()) && (always || udp || entry.detail() == epoch(pool))
+        return listener.reaches(pool.id()) && (always || entry.detail() == epoch(pool))
                 ? Relevance.CURRENT
                 : Relevance.IGNORED;
     }

@@ -40,13 +40,14 @@ class TrackingScopeTest {
     }
 
     @Test
-    void handoverCountsTcpEntriesOfItsEpochAndAllUdpEntries() {
+    void handoverCountsOnlyEntriesOfItsEpoch() {
         TrackingScope scope = scope(TrackingFixture.handingOver(5, idle(Forwarding.NAT)), FIRST);
         assertFalse(scope.isEmpty());
         assertEquals(CURRENT, scope.relevance(entry(TCP, 1, 5)));
         assertEquals(IGNORED, scope.relevance(entry(TCP, 1, 4)));
         assertEquals(IGNORED, scope.relevance(entry(TCP, 1, 6)));
-        assertEquals(CURRENT, scope.relevance(entry(UDP, 1, 4)));
+        assertEquals(CURRENT, scope.relevance(entry(UDP, 1, 5)));
+        assertEquals(IGNORED, scope.relevance(entry(UDP, 1, 4)));
         assertEquals(OBSOLETE, scope.relevance(entry(TCP, 2, 5)));
         assertEquals(OBSOLETE, scope.relevance(TestEntries.entry(TCP, 1, LIVE, label(1, POOL + 1, 5))));
     }

@@ -123,15 +123,14 @@ public final class ListenerFlows {
     /** Returns the flags that a listener's flow sets; empty if it needs none. */
     public static Optional<Action> flags(SwitchIntent intent, ServedListener listener) {
         long shared = SharedPortTrackingFlows.alwaysTracked(intent, listener) ? INTERCEPT | SHARED_PORT : 0;
-        if (intent.usesPreviousMapping(listener)) {
-            boolean learning = listener.handover().orElseThrow().learning();
-            return Optional.of(FLAGS.on(INTERCEPT | PREVIOUS_MAPPING | shared | (learning ? LISTENER_LEARNING : 0))
-                    .set());
-        }
         boolean remembers = listener.remembered()
                 && intent.replication().isPresent()
                 && intent.forwardingOf(listener) != Forwarding.SOURCE_NAT;
         long flags = shared | (remembers ? INTERCEPT | REMEMBER : 0);
+        if (intent.usesPreviousMapping(listener)) {
+            boolean learning = listener.handover().orElseThrow().learning();
+            flags |= INTERCEPT | PREVIOUS_MAPPING | (learning ? LISTENER_LEARNING : 0);
+        }
         return flags == 0 ? Optional.empty() : Optional.of(FLAGS.on(flags).set());
     }
 

@@ -7,6 +7,8 @@ import static io.quorumlb.ovs.pipeline.layout.ConnectionState.LABEL;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.MEMBER;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.OWNER;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.RELEASED;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.REMEMBER;
+import static io.quorumlb.ovs.pipeline.layout.ConnectionState.SHARED_PORT;
 import static io.quorumlb.ovs.pipeline.layout.ConnectionState.UDP;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
@@ -24,6 +26,7 @@ import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.match.RegisterFlags;
 import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import io.quorumlb.ovs.pipeline.slot.SlotSets;
 import io.quorumlb.ovs.pipeline.tracking.Priorities.EntryPriority;
@@ -78,11 +81,18 @@ final class ConnectionLookupFlows {
                 Instruction.ApplyActions.of(
                         Action.SetField.wide(LABEL, 0, label), new Action.Move(Field.REG3, 0, LABEL, 0, Short.SIZE)),
                 goTo(PipelineTable.LOOKUP));
-        // A UDP entry needs no epoch, because it expires soon after its last packet.
-        accept(FLAGS.on(UDP).match().with(Field.CT_LABEL, label, POOL_BITS), cookie, flows);
+        // These UDP flows are tracked between handovers too, so their entries are never outdated.
+        for (RegisterFlags always :
+                List.of(FLAGS.on(UDP | REMEMBER), FLAGS.on(UDP | SHARED_PORT).off(REMEMBER))) {
+            accept(always.match().with(Field.CT_LABEL, label, POOL_BITS), cookie, flows);
+        }
+        if (epoch != 0) {
+            Match udp = FLAGS.on(UDP).off(REMEMBER | SHARED_PORT).match();
+            accept(udp.with(Field.CT_LABEL, label, POOL_BITS | DETAIL_BITS), cookie, flows);
+        }
         Match tcp = epoch != 0
                 ? FLAGS.off(UDP).match()
-                : FLAGS.off(UDP).on(ConnectionState.SHARED_PORT).in(SlotSets.ofPool(poolId));
+                : FLAGS.off(UDP).on(SHARED_PORT).in(SlotSets.ofPool(poolId));
         accept(tcp.with(Field.CT_LABEL, label, POOL_BITS | DETAIL_BITS), cookie, flows);
     }
 

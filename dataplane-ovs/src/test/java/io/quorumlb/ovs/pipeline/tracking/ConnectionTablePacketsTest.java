@@ -364,6 +364,26 @@ public class ConnectionTablePacketsTest {
         assertEquals("member2", datagram(1, older));
     }
 
+    @ParameterizedTest
+    @EnumSource(IpFamily.class)
+    void udpFlowDoesNotReturnToItsMemberOfAnEarlierHandover(IpFamily tested) throws DatapathException {
+        family = tested;
+        int port = CLIENT_PORTS.incrementAndGet();
+        serve(TrackingFixture.learning(handingOver(epoch, onFirst(), onSecond())));
+        assertEquals("member1", datagram(1, port));
+        await(() -> entry(network.node(2), "udp", port).isPresent());
+        serve(idle(onSecond()));
+        assertEquals("member2", datagram(1, port));
+        ServedPool returned = handingOver(EPOCHS.incrementAndGet(), onSecond(), onFirst());
+        serve(TrackingFixture.learning(returned));
+        assertEquals("member2", datagram(1, port));
+        serve(returned);
+        await(() -> entry(network.node(2), "udp", port)
+                .filter(line -> member(line) == MEMBER_2)
+                .isPresent());
+        assertEquals("member2", datagram(2, port));
+    }
+
     @Test
     void udpFlowOfAFailOpenListenerStaysWhenAllMembersDrain() throws DatapathException {
         int port = CLIENT_PORTS.incrementAndGet();
