@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * commit, and measures the latency of that write and of the log's own writes. It also refills the reserve, and
  * lets the {@link VoteFile} follow the disk's speed.
  */
-final class DiskMonitor implements AutoCloseable {
+final class DiskMonitor {
     static final Duration SLOW = Duration.ofSeconds(1);
     static final Duration STUCK = Duration.ofSeconds(2);
     /** The time for which a disk stays marked as slow, so that intermittent slowness is reported once. */
@@ -149,8 +149,13 @@ final class DiskMonitor implements AutoCloseable {
                 : Math.max(entryNanos, otherNanos) >= SLOW.toNanos() ? DiskLatency.SLOW : DiskLatency.NORMAL;
     }
 
-    @Override
-    public void close() {
+    /** Waits for a write in progress, because the caller may go on to reopen, move or delete the directory. */
+    void stop(Duration timeout) {
         writer.interrupt();
+        try {
+            writer.join(timeout.toMillis());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

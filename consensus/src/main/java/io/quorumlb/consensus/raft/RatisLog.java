@@ -465,11 +465,11 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public void close() {
         events.close();
-        disk.close();
+        Duration timeout = events.isStalled() ? RatisServers.STALLED_CLOSE_TIMEOUT : RatisServers.CLOSE_TIMEOUT;
         monitor.shutdownNow();
         watchdog.close();
-        RatisServers.close(
-                server, events.isStalled() ? RatisServers.STALLED_CLOSE_TIMEOUT : RatisServers.CLOSE_TIMEOUT);
+        RatisServers.close(server, timeout);
+        disk.stop(timeout);
         votes.close();
         reserve.close();
     }

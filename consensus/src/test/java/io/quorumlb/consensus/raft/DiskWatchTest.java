@@ -1,14 +1,22 @@
 package io.quorumlb.consensus.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.DiskLatency;
 import io.quorumlb.consensus.log.LogEvent;
+import io.quorumlb.testing.Await;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DiskWatchTest {
     private final List<LogEvent> heard = new ArrayList<>();
@@ -27,6 +35,33 @@ class DiskWatchTest {
         assertEquals(
                 List.of(paces).stream().map(LogEvent.DiskLatencyChanged::new).toList(), heard);
         heard.clear();
+    }
+
+    @Test
+    @Tag("slow")
+    void stopWaitsForTheWriteInProgress(@TempDir Path directory) throws IOException, InterruptedException {
+        Files.createDirectory(directory.resolve("current"));
+        var monitor = new DiskMonitor(
+                directory,
+                directory,
+                new LogReserve(directory, events),
+                new VoteFile(directory, DiskMonitor.SLOW),
+                events);
+        Thread stopping;
+        synchronized (monitor) {
+            monitor.start();
+            Await.until("a write begins", DiskWatchTest::blocksAnotherThread);
+            stopping = Thread.ofPlatform().start(() -> monitor.stop(Await.HANG));
+            Thread.sleep(200);
+            assertTrue(stopping.isAlive());
+        }
+        assertTrue(stopping.join(Await.HANG));
+    }
+
+    private static boolean blocksAnotherThread() {
+        return Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 0))
+                .anyMatch(thread -> thread.getThreadName().equals("disk-watch")
+                        && thread.getLockOwnerId() == Thread.currentThread().threadId());
     }
 
     @Test
