@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.DiskLatency;
@@ -52,8 +53,7 @@ class DiskWatchTest {
             monitor.start();
             Await.until("a write begins", DiskWatchTest::blocksAnotherThread);
             stopping = Thread.ofPlatform().start(() -> monitor.stop(Await.HANG));
-            Thread.sleep(200);
-            assertTrue(stopping.isAlive());
+            assertFalse(stopping.join(Duration.ofMillis(200)));
         }
         assertTrue(stopping.join(Await.HANG));
     }
