@@ -99,6 +99,14 @@ final class SharedLinkLab implements AutoCloseable {
                 "ovs-ofctl", "-O", "OpenFlow15", verb, "unix:" + ovs.directory().resolve("br-lb.mgmt"), argument));
     }
 
+    /** Returns the counters along the way of a packet to a VIP. */
+    String describe() {
+        return shell(neighbour, "ip neigh")
+                + shell(host, "ip -s link; tc -s filter show dev lan0 ingress; cat /proc/net/packet")
+                + ovs.appctl("dpctl/show", "-s")
+                + ofctl("dump-flows", "table=0");
+    }
+
     void expect(String result, String command) {
         assertEquals(result, agent.run(command), command);
     }

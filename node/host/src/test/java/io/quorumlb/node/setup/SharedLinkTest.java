@@ -9,6 +9,7 @@ import static io.quorumlb.node.setup.SharedLinkLab.assertReaches;
 import static io.quorumlb.node.setup.SharedLinkLab.await;
 import static io.quorumlb.node.setup.SharedLinkLab.shell;
 import static io.quorumlb.node.setup.SharedLinkLab.succeeds;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -68,7 +69,7 @@ class SharedLinkTest {
         lab.expect("changed", "setup lan0");
         lab.expect("ok", REDIRECT);
         lab.serve(MAC);
-        assertReaches(lab.neighbour, VIP);
+        assertDoesNotThrow(() -> assertReaches(lab.neighbour, VIP), lab::describe);
     }
 
     /** Returns everything about the host's interface that setup must not change. */
