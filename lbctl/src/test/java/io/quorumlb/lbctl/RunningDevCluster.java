@@ -37,12 +37,14 @@ final class RunningDevCluster {
         var printed = new PipedInputStream(1 << 16);
         var out = new PrintStream(new PipedOutputStream(printed), true, StandardCharsets.UTF_8);
         program = Thread.ofPlatform().start(() -> {
-            try (out) {
+            try {
                 new DevProgram().run(options, out);
             } catch (IOException e) {
                 out.println(e.getMessage());
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
+            } finally {
+                out.close();
             }
         });
         var lines = new BufferedReader(new InputStreamReader(printed, StandardCharsets.UTF_8));
@@ -56,7 +58,7 @@ final class RunningDevCluster {
                 return;
             }
         }
-        throw new IOException("lbnode dev ended: " + log);
+        throw new IOException("lbnode dev ended: " + log.toString().replace('\n', ' '));
     }
 
     /** Runs a command with a timeout that suffices on an overloaded host. */

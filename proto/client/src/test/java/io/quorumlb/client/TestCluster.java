@@ -32,12 +32,14 @@ public final class TestCluster {
         var printed = new PipedInputStream(1 << 16);
         var out = new PrintStream(new PipedOutputStream(printed), true, StandardCharsets.UTF_8);
         program = Thread.ofPlatform().start(() -> {
-            try (out) {
+            try {
                 new DevProgram().run(new DevMode.Options(port, false), out);
             } catch (IOException e) {
                 out.println(e.getMessage());
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
+            } finally {
+                out.close();
             }
         });
         endpoints = awaitEndpoints(new BufferedReader(new InputStreamReader(printed, StandardCharsets.UTF_8)));
@@ -51,7 +53,7 @@ public final class TestCluster {
                 return Endpoint.parseAll(line.substring(line.indexOf('=') + 1));
             }
         }
-        throw new IOException("lbnode dev ended: " + log);
+        throw new IOException("lbnode dev ended: " + log.toString().replace('\n', ' '));
     }
 
     /** Returns the endpoint of node n1, n2 or n3. */
