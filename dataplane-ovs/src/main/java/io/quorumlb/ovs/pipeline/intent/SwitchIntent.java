@@ -415,6 +415,7 @@ public record SwitchIntent(
      * @param forwarding how packets reach the members
      * @param tracking the pool's state in the replicated connection table
      * @param singlePrimary true if a member receives packets only under the node's lease
+     * @param connectAttempts the number of members that a source NAT handshake may try
      */
     public record ServedPool(
             int id,
@@ -426,12 +427,13 @@ public record SwitchIntent(
             PoolStatus status,
             Forwarding forwarding,
             PoolTracking tracking,
-            boolean singlePrimary) {
+            boolean singlePrimary,
+            int connectAttempts) {
         public ServedPool {
             members = List.copyOf(members);
         }
 
-        /** Creates a pool that needs no lease. */
+        /** Creates a pool that needs no lease, and retries no handshake. */
         public ServedPool(
                 int id,
                 long generation,
@@ -442,7 +444,7 @@ public record SwitchIntent(
                 PoolStatus status,
                 Forwarding forwarding,
                 PoolTracking tracking) {
-            this(id, generation, digest, table, members, failOpen, status, forwarding, tracking, false);
+            this(id, generation, digest, table, members, failOpen, status, forwarding, tracking, false, 1);
         }
 
         /** Creates a pool in {@code nat} mode, without a handover. */
@@ -476,24 +478,30 @@ public record SwitchIntent(
         /** Returns this pool with another forwarding mode. */
         public ServedPool with(Forwarding other) {
             return new ServedPool(
-                    id, generation, digest, table, members, failOpen, status, other, tracking, singlePrimary);
+                    id, generation, digest, table, members, failOpen, status, other, tracking, singlePrimary, connectAttempts);
         }
 
         /** Returns this pool with other members. */
         public ServedPool with(List<ServedMember> others) {
             return new ServedPool(
-                    id, generation, digest, table, others, failOpen, status, forwarding, tracking, singlePrimary);
+                    id, generation, digest, table, others, failOpen, status, forwarding, tracking, singlePrimary, connectAttempts);
         }
 
         /** Returns this pool with another state in the connection table. */
         public ServedPool with(PoolTracking other) {
             return new ServedPool(
-                    id, generation, digest, table, members, failOpen, status, forwarding, other, singlePrimary);
+                    id, generation, digest, table, members, failOpen, status, forwarding, other, singlePrimary, connectAttempts);
         }
 
         /** Returns this pool as a single-primary pool. */
         public ServedPool asSinglePrimary() {
-            return new ServedPool(id, generation, digest, table, members, failOpen, status, forwarding, tracking, true);
+            return new ServedPool(id, generation, digest, table, members, failOpen, status, forwarding, tracking, true, connectAttempts);
+        }
+
+        /** Returns this pool with another number of attempts. */
+        public ServedPool withConnectAttempts(int other) {
+            return new ServedPool(
+                    id, generation, digest, table, members, failOpen, status, forwarding, tracking, singlePrimary, other);
         }
     }
 

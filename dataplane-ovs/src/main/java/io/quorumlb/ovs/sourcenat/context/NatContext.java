@@ -1,6 +1,7 @@
 package io.quorumlb.ovs.sourcenat.context;
 
 import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.RetryCounts;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.install.NatSwitch;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -27,6 +30,7 @@ public final class NatContext {
     private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
     private @Nullable NatTable table;
     private @Nullable NatScope scope;
+    private final SortedMap<Integer, RetryCounts> retries = new TreeMap<>();
     private long sent;
     private long received;
     private long resynchronisations;
@@ -76,6 +80,9 @@ public final class NatContext {
 
     public void use(NatScope current) {
         scope = current;
+        if (current.rules().current()) {
+            retries.keySet().removeIf(member -> current.poolOf(member) == 0);
+        }
         stamps.avoid(current.rules().resets());
     }
 
@@ -124,8 +131,12 @@ public final class NatContext {
         resets++;
     }
 
+    public void countRetry(int member, RetryCounts more) {
+        retries.merge(member, more, RetryCounts::plus);
+    }
+
     /** Returns the counters, with those of the connection log. */
     public NatStatus.Totals totals(long logged, long logLost) {
-        return new NatStatus.Totals(sent, received, resynchronisations, resets, logged, logLost);
+        return new NatStatus.Totals(sent, received, resynchronisations, resets, logged, logLost, retries);
     }
 }

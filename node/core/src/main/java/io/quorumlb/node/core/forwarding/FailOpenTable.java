@@ -60,7 +60,8 @@ final class FailOpenTable {
                         PoolStatus.EMPTY,
                         pool.forwarding(),
                         pool.tracking(),
-                        pool.singlePrimary())
+                        pool.singlePrimary(),
+                        pool.connectAttempts())
                 : pool;
     }
 }

@@ -62,7 +62,8 @@ public final class ServedPools {
                 cluster.empty(generation.poolId()) ? PoolStatus.EMPTY : PoolStatus.SERVING,
                 cluster.model().forwardingOf(generation.poolId()),
                 TrackingIntents.pool(cluster, generation),
-                generation.primacy().isPresent());
+                generation.primacy().isPresent(),
+                1);
     }
 
     /**
