@@ -21,6 +21,8 @@ public record ConntrackEntry(
     public enum TcpState {
         UNKNOWN,
         HANDSHAKE,
+        /** A handshake whose SYN-ACK has passed. Only Linux tells it from the states around it. */
+        ANSWERED,
         ESTABLISHED,
         /** Only the end that opened the connection has sent a FIN. */
         ORIGINAL_CLOSED,

@@ -49,6 +49,7 @@ final class Ctnetlink {
     static final int IPS_ASSURED = 0x4;
     static final int IPS_CONFIRMED = 0x8;
 
+    static final int TCP_SYN_RECV = 2;
     static final int TCP_ESTABLISHED = 3;
     static final int TCP_FIN_WAIT = 4;
     static final int TCP_CLOSE_WAIT = 5;

@@ -148,6 +148,7 @@ final class EntryParser {
     private TcpState tcpState(int tcp) {
         return switch (tcp == ABSENT ? 0 : number(child(tcp, CTA_PROTOINFO_TCP_STATE), Byte.BYTES)) {
             case 0 -> TcpState.UNKNOWN;
+            case Ctnetlink.TCP_SYN_RECV -> TcpState.ANSWERED;
             case Ctnetlink.TCP_ESTABLISHED -> TcpState.ESTABLISHED;
             case Ctnetlink.TCP_FIN_WAIT, Ctnetlink.TCP_CLOSE_WAIT ->
                 hasClosedFirst(tcp, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL)

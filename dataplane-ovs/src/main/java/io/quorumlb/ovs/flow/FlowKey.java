@@ -17,6 +17,9 @@ public record FlowKey(int table, int priority, Match match) implements Comparabl
     /** The table in which the controller of source NAT marks listeners. It is neither read back nor monitored either. */
     public static final int PORT_REUSE_TABLE = 61;
 
+    /** The table with the flow that lets the switch withhold refusals while its controller runs. */
+    public static final int RETRY_LEASE_TABLE = 67;
+
     public static final int TABLE_MAX = 254;
 
     private static final int PRIORITY_MAX = 0xffff;
@@ -33,7 +36,12 @@ public record FlowKey(int table, int priority, Match match) implements Comparabl
 
     /** Returns true for a table whose flows come and go, and are no part of the intent. */
     public static boolean isTransient(int table) {
-        return table == CLIENT_TABLE || table == PORT_REUSE_TABLE;
+        return expires(table) || table == PORT_REUSE_TABLE;
+    }
+
+    /** Returns true for a table in which all flows have a timeout. */
+    public static boolean expires(int table) {
+        return table == CLIENT_TABLE || table == RETRY_LEASE_TABLE;
     }
 
     // Written out because the generated record method uses method handles, which is slow at 100,000 flows.

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.openflow;
 
+import java.nio.ByteBuffer;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
 
@@ -43,6 +45,11 @@ public final class IncomingFrame {
     /** Returns bits 64-127 of such a field. */
     public long high(Field field) {
         return fields.term(field).map(Match.Term::high).orElse(0L);
+    }
+
+    /** Returns the frame's Ethernet destination. */
+    public MacAddress destination() {
+        return new MacAddress(ByteBuffer.wrap(frame).getLong() >>> Short.SIZE);
     }
 
     /** Returns the number of the frame's bytes. */

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.sourcenat;
 
+import io.quorumlb.ovs.pipeline.sourcenat.RetryFlows;
+import io.quorumlb.ovs.sourcenat.retry.HandshakeRetries;
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.hash.Tuple;
@@ -67,6 +69,7 @@ final class NatSession implements AutoCloseable {
     private final SocketProbes probes;
     private final Resets resets;
     private final UnknownPackets unknown;
+    private final HandshakeRetries retries;
     private final BacklogScan backlog;
     private final RecoveryScan recovery;
     private final RefreshScan refresh;
@@ -95,6 +98,7 @@ final class NatSession implements AutoCloseable {
         context.use(table);
         resets = new Resets(context, this::sendToAll);
         unknown = new UnknownPackets(context, resets);
+        retries = new HandshakeRetries(context, recorder);
         clients = new ClientRecorder(context);
         activity = new ActivityScan(context, clients, announcer);
         backlog = new BacklogScan(context, announcer);
@@ -115,6 +119,7 @@ final class NatSession implements AutoCloseable {
         counts.onChange();
         recorder.onChange(before);
         clients.onChange();
+        retries.onChange();
         updatePeers();
     }
 
@@ -160,6 +165,7 @@ final class NatSession implements AutoCloseable {
     /** Does a bounded amount of work. Returns the pause before more, if there is more. */
     Optional<Duration> step() throws DatapathException {
         boolean more = readReports();
+        Optional<Duration> untilTrial = retries.step();
         long copyingFrom = context.now();
         if (announcer.step()) {
             more = true;
@@ -189,9 +195,10 @@ final class NatSession implements AutoCloseable {
         if (more) {
             return Optional.of(Duration.ZERO);
         }
-        return listed || !mayList
+        Optional<Duration> untilListing = listed || !mayList
                 ? Optional.of(Duration.ofNanos(Math.max(0, listAt - context.now())))
                 : Optional.empty();
+        return Stream.concat(untilListing.stream(), untilTrial.stream()).min(Duration::compareTo);
     }
 
     private List<Scan> scans() {
@@ -233,9 +240,12 @@ final class NatSession implements AutoCloseable {
         for (; count < PACKETS_PER_STEP; count++) {
             Optional<IncomingFrame> next = context.bridge().poll();
             if (next.isEmpty()) {
+                retries.onQueueEmpty(context.now());
                 break;
             }
-            if (next.get().cookie() == SourceNatFlows.PEER_HANDSHAKE) {
+            if (RetryFlows.concernsRetry(next.get().cookie())) {
+                retries.onPacket(next.get());
+            } else if (next.get().cookie() == SourceNatFlows.PEER_HANDSHAKE) {
                 ReportedPacket.of(next.get()).ifPresent(handshakes::add);
             } else if (next.get().cookie() == SourceNatFlows.REJECTED_ACK) {
                 ReportedPacket.of(next.get()).ifPresent(rejections::add);
@@ -243,16 +253,16 @@ final class NatSession implements AutoCloseable {
                 ReportedPacket.of(next.get()).ifPresent(probes::onPacket);
             } else if (Cookie.isKind(next.get().cookie(), Cookie.Kind.REPORT)) {
                 table.onReport(next.get());
+            } else if (Cookie.isKind(next.get().cookie(), Cookie.Kind.RELEASE)) {
+                Optional<ReportedPacket> packet = ReportedPacket.of(next.get());
+                if (packet.isPresent() && !retries.takeReleased(packet.get())) {
+                    released.add(packet.get());
+                }
             } else {
-                ReportedPacket.of(next.get()).ifPresent(packet -> {
-                    if (packet.isKind(Cookie.Kind.RELEASE)) {
-                        released.add(packet);
-                    } else {
-                        unknown.onPacket(packet);
-                    }
-                });
+                ReportedPacket.of(next.get()).ifPresent(unknown::onPacket);
             }
         }
+        retries.flush();
         if (!handshakes.isEmpty()) {
             ReusedSourcePorts.free(context, handshakes);
         }

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.kernel;
 
+import io.quorumlb.ovs.pipeline.sourcenat.RetryPacketsTest;
 import io.quorumlb.ovs.install.KernelSlotMarksTest;
 import io.quorumlb.ovs.install.LeaseGateTest;
 import io.quorumlb.ovs.neighbour.AnnouncementPacketsTest;
@@ -79,6 +80,7 @@ class KernelDatapathTest {
                 SourceNatResetPacketsTest.class),
         SOURCE_PORTS(LowPortPacketsTest.class, PortReusePacketsTest.class),
         PATH_CHECKS(PathCheckPacketsTest.class),
+        RETRIES(RetryPacketsTest.class),
         SOCKETS(SourceNatSocketsPacketsTest.class),
         CONNECTION_LOG(ConnectionLogPacketsTest.class),
         RANDOM_SOCKETS(RandomSocketsPacketsTest.class),

@@ -100,7 +100,8 @@ class PipelineDocumentTest {
     private static SwitchIntent sourceNat(IpFamily family, DatapathType datapath, boolean filling) {
         ServedPool pool = FlatFixture.pool(7, Forwarding.SOURCE_NAT, family, 8080, 1)
                 .with(FlatFixture.pool(7, Forwarding.SOURCE_NAT, family, 8080, 1, 2)
-                        .members());
+                        .members())
+                .withConnectAttempts(3);
         IpAddress vip = FlatFixture.vip(family);
         SwitchIntent flat = FlatFixture.withSegment(
                 FlatFixture.intent(

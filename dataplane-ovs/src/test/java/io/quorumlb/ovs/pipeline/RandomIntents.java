@@ -199,7 +199,8 @@ final class RandomIntents {
                 eligible.isEmpty() ? PoolStatus.EMPTY : PoolStatus.SERVING,
                 mode,
                 tracking,
-                mode == Forwarding.SOURCE_NAT && id % 2 == 1);
+                mode == Forwarding.SOURCE_NAT && id % 2 == 1,
+                oneIn(3) ? 1 : 3);
     }
 
     private static SlotTable table(int pool, int slots, List<ServedMember> members, Collection<Integer> eligible) {

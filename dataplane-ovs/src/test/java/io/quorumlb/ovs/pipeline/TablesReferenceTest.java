@@ -67,6 +67,7 @@ class TablesReferenceTest {
         // The flows of these two tables are no part of an intent.
         return switch (priority.table().id()) {
             case FlowKey.CLIENT_TABLE -> Cookie.Kind.CLIENT.name();
+            case FlowKey.RETRY_LEASE_TABLE -> Cookie.Kind.SOURCE_NAT.name();
             case FlowKey.PORT_REUSE_TABLE -> Cookie.Kind.PORT_REUSE.name();
             default -> sampledKinds(priority);
         };

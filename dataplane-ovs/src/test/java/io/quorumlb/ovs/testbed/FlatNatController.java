@@ -66,7 +66,8 @@ public final class FlatNatController {
         log = next;
     }
 
-    void stop() {
+    /** Stops the controller of source NAT, and leaves the rest of the node running. */
+    public void stop() {
         thread.ifPresent(SourceNatThread::close);
         thread = Optional.empty();
     }

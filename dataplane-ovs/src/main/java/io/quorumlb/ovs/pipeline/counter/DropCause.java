@@ -205,6 +205,9 @@ public enum DropCause {
                             FRAGMENT_DROP,
                             CLIENT_LIMIT,
                             PORT_REUSE,
+                            RETRY_MEMBER,
+                            RETRY_LEASE,
+                            HANDSHAKE,
                             ZONE,
                             FINGERPRINT,
                             MARKER -> DEFECT;

@@ -135,6 +135,12 @@ public enum PipelineTable {
     CLIENT_HOP(64, Feature.SOURCE_NAT),
     /** Source NAT: finds a reply's client, and records the member's activity, FIN and reset. */
     REPLY_UPKEEP(65, Feature.SOURCE_NAT),
+    /** Subroutine: looks up the lease for a member with retries. See {@code docs/internals/protocol/retries.md}. */
+    RETRY_MEMBER(66, Feature.SOURCE_NAT),
+    /** Subroutine: shows that a controller retries handshakes. Its flow expires, and is no part of the intent. */
+    RETRY_LEASE(FlowKey.RETRY_LEASE_TABLE, Feature.SOURCE_NAT),
+    /** Source NAT: sends a refusal or a repeated SYN to the controller, or passes it. */
+    HANDSHAKE(68, Feature.SOURCE_NAT),
     /**
      * Passes the replies to probes of a VIP to the host. See {@code docs/internals/pipeline/direct.md#probes-of-a-vip}.
      */

@@ -43,7 +43,7 @@ public final class ClientLimitFlows {
         return switch (limit) {
             case REJECTIONS, ICMP_ERRORS, PATH_MTU -> true;
             case SOLICITATIONS -> intent.datapath() == DatapathType.SYSTEM;
-            case RELEASES, UNKNOWN_PACKETS, RELAYS -> intent.usesSourceNat();
+            case RELEASES, RETRIES, UNKNOWN_PACKETS, RELAYS -> intent.usesSourceNat();
             case ICMPV6_REPAIRS, SOURCE_FRAGMENTS -> intent.datapath() == DatapathType.NETDEV && intent.usesSourceNat();
             case TOO_BIG_FOR_TUNNEL -> intent.tunnels().isPresent();
             case REQUEST_FRAGMENTS, REPLY_FRAGMENTS, RELAYED_FRAGMENTS ->

@@ -33,6 +33,8 @@ public enum ControllerLimit {
     ICMPV6_REPAIRS(0x5159, 500, 200),
     /** The packets of source NAT connections that are ended or in doubt, and the unknown ones of members. */
     RELEASES(0x5160, 10_000, 2000),
+    /** The packets of source NAT handshakes that a member has refused or left unanswered. */
+    RETRIES(0x5168, 10_000, 2000),
     /** The unknown source NAT packets of clients. Anyone can send those, so they must displace no others. */
     UNKNOWN_PACKETS(0x5164, 2000, 1000),
     /** The unknown source NAT packets that are relayed to the peers, whose controllers they do not reach. */

@@ -50,5 +50,8 @@ public final class ClientSideLayout {
     /** In the label's high half, on the userspace datapath: this switch has opened the connection, and seen no reply. */
     public static final long LABEL_HIGH_UNANSWERED = 1L << 49;
 
+    /** In the label's high half: the controller may try other members, so the member's SYN-ACK goes to it. */
+    public static final long LABEL_HIGH_CONTESTED = 1L << 50;
+
     private ClientSideLayout() {}
 }

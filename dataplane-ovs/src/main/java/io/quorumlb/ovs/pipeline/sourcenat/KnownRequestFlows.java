@@ -180,9 +180,7 @@ final class KnownRequestFlows {
      */
     private void addSyn(IpFamily family) {
         Match syn = marked(TcpFlags.syn(family), 0, 0);
-        if (intent.datapath() == DatapathType.SYSTEM) {
-            upkeep(UpkeepPriority.RETRY, inState(syn, NEW, 0), Stage.RETRY.set());
-        } else {
+        if (intent.datapath() == DatapathType.NETDEV) {
             flows.add(
                     UpkeepPriority.EARLY_ACK,
                     marked(TcpFlags.plainAck(family), 0, CARRIED | COPIED).with(SourceNatState.UNANSWERED),
@@ -212,7 +210,7 @@ final class KnownRequestFlows {
     /** Makes a SYN return an answered entry to its handshake, with the given mark bits. */
     private void restart(Priority priority, Match syn, int bits, Action... first) {
         Action commit = SourceNatState.commit(
-                zone, SourceNatState.mark(bits, CARRIED | COPIED | COUNTED | CLOSED), SourceNatState.CLEAR_PROBED);
+                zone, SourceNatState.mark(bits, CARRIED | COPIED | COUNTED | CLOSED), SourceNatState.STOP_WITHHOLDING);
         add(
                 priority,
                 inState(syn, 0, NEW),

@@ -1,5 +1,8 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.HANDSHAKE;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.RETRY_LEASE;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.RETRY_MEMBER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CLIENT_REPLY;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CONNECTION;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.KNOWN_MEMBER;
@@ -107,7 +110,7 @@ final class Priorities {
         /** Userspace datapath: reports a SYN for a closed copy. */
         static final Priority REOPENED_COPY = Priority.of(UPKEEP, 204);
 
-        /** A retransmitted SYN. */
+        /** A SYN that repeats an unanswered one. */
         static final Priority RETRY = Priority.of(UPKEEP, 200);
 
         /** A SYN for an entry that has seen a reply. */
@@ -194,6 +197,9 @@ final class Priorities {
 
     /** Table 63. */
     static final class ClientReplyPriority {
+        /** An ICMP error that may refuse a SYN. */
+        static final Priority ICMP_REFUSAL = Priority.of(CLIENT_REPLY, 8510);
+
         static final Priority ICMP_ERROR = Priority.of(CLIENT_REPLY, 8500);
         static final Priority SINGLE_PORT = Priority.of(CLIENT_REPLY, 8000);
         static final Priority PORT_RANGE = Priority.of(CLIENT_REPLY, 1000);
@@ -216,6 +222,12 @@ final class Priorities {
         /** An untranslated packet to another node's address. */
         static final Priority PEER_SOURCE = Priority.of(CLIENT_REPLY, 50);
 
+        /** Drops any other untranslated packet to one of this node's addresses. */
+        static final Priority OWN_SOURCE = Priority.of(CLIENT_REPLY, 45);
+
+        /** A response to a SYN that has only a member-side entry. */
+        static final Priority TRIAL_RESPONSE = Priority.of(CLIENT_REPLY, 40);
+
         private ClientReplyPriority() {}
     }
 
@@ -229,6 +241,12 @@ final class Priorities {
 
         /** Withholds the reset that rejects the ACK of a young connection, which may belong to a peer's handshake. */
         static final Priority REJECTED_ACK = Priority.of(REPLY_UPKEEP, 115);
+
+        /** Withholds the SYN-ACK of a handshake for which the controller may try other members. */
+        static final Priority CONTESTED = Priority.of(REPLY_UPKEEP, 114);
+
+        /** A reset that may refuse a SYN. */
+        static final Priority REFUSAL = Priority.of(REPLY_UPKEEP, 113);
 
         /** Userspace datapath: records that a handshake has been answered. */
         static final Priority FIRST_SYN_ACK = Priority.of(REPLY_UPKEEP, 112);
@@ -246,5 +264,36 @@ final class Priorities {
         static final Priority OTHER = Priority.of(REPLY_UPKEEP, 100);
 
         private ReplyUpkeepPriority() {}
+    }
+
+    /** Table 66. */
+    static final class RetryMemberPriority {
+        static final Priority MEMBER = Priority.of(RETRY_MEMBER, 100);
+        static final Priority OTHER = Priority.of(RETRY_MEMBER, 10);
+
+        private RetryMemberPriority() {}
+    }
+
+    /** Table 67. */
+    static final class RetryLeasePriority {
+        static final Priority LEASE = Priority.of(RETRY_LEASE, 100);
+
+        private RetryLeasePriority() {}
+    }
+
+    /** Table 68. */
+    static final class HandshakePriority {
+        /** Shows the SYN to the controller. */
+        static final Priority REPEATED_SYN = Priority.of(HANDSHAKE, 200);
+
+        static final Priority SYN = Priority.of(HANDSHAKE, 150);
+
+        /** Withholds a reset or an ICMP error. */
+        static final Priority REFUSAL = Priority.of(HANDSHAKE, 100);
+
+        static final Priority ICMP_ERROR = Priority.of(HANDSHAKE, 20);
+        static final Priority RESET = Priority.of(HANDSHAKE, 10);
+
+        private HandshakePriority() {}
     }
 }

@@ -147,6 +147,7 @@ public final class SourceNatFlows {
         SourcePortFlows.add(intent, severalSources, flows);
         SourceNatReplyFlows.addShared(intent, flows);
         PathCheckFlows.add(intent, flows);
+        RetryFlows.addShared(intent, flows);
         if (intent.datapath() == DatapathType.SYSTEM) {
             ShortZoneFlows.add(intent, flows);
         }

@@ -65,6 +65,7 @@ final class SourceNatMemberFlows {
      * @throws IllegalArgumentException if a listener matches all protocols, or its address family is not a member's
      */
     void add(List<ServedListener> listeners) {
+        boolean retries = listeners.stream().anyMatch(listener -> RetryFlows.retries(listener, pool));
         for (ServedMember member : pool.members()) {
             SegmentPort segment = intent.segments().get(member.segment());
             if (segment != null) {
@@ -72,6 +73,9 @@ final class SourceNatMemberFlows {
                         new Action.SetField(Registers.OUT_PORT, segment.port().number());
                 listeners.forEach(listener -> add(listener, member, toSegment));
                 add(member, toSegment);
+                if (retries) {
+                    RetryFlows.add(pool, member, flows);
+                }
             }
         }
     }

@@ -122,6 +122,10 @@ public final class SourceNatReplyFlows {
                 Headers.to(TcpFlags.ack(source.family()), source),
                 SourceNatFlows.NO_CONNECTION,
                 SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
+        flows.add(
+                ClientReplyPriority.OWN_SOURCE,
+                Headers.to(Headers.ip(source.family()), source),
+                SourceNatFlows.NO_CONNECTION);
     }
 
     /** The address's node may be gone, so the node that has taken it over resets the unknown connections. */

@@ -110,6 +110,10 @@ final class SourceNatState {
     /** Ends the wait for the response to a probe, within a commit. */
     static final Action CLEAR_PROBED = new Action.SetField(Field.CT_LABEL, 0, 0, ClientSideLayout.LABEL_HIGH_PROBED, 0);
 
+    /** Passes the member's next responses to the client again, within a commit. */
+    static final Action STOP_WITHHOLDING = new Action.SetField(
+            Field.CT_LABEL, 0, 0, ClientSideLayout.LABEL_HIGH_PROBED | ClientSideLayout.LABEL_HIGH_CONTESTED, 0);
+
     /** Matches a connection whose member has not replied. Linux knows that by itself, and takes its ACKs for invalid. */
     static final Match.Term UNANSWERED = new Match.Term(
             Field.CT_LABEL, ClientSideLayout.LABEL_HIGH_UNANSWERED, 0, ClientSideLayout.LABEL_HIGH_UNANSWERED, 0);

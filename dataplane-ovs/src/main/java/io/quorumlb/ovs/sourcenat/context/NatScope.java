@@ -231,10 +231,13 @@ public final class NatScope {
         return placed == null ? 0 : placed.pool().id();
     }
 
-    public Optional<Hop> toMember(int member) {
+    public Optional<ServedMember> member(int id) {
         index();
-        return Optional.ofNullable(members.get(member))
-                .map(Placed::member)
+        return Optional.ofNullable(members.get(id)).map(Placed::member);
+    }
+
+    public Optional<Hop> toMember(int member) {
+        return member(member)
                 .flatMap(found -> Optional.ofNullable(intent.segments().get(found.segment()))
                         .flatMap(segment -> found.mac()
                                 .map(mac -> new Hop(

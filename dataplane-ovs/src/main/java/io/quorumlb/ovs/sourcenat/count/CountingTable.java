@@ -112,6 +112,11 @@ public record CountingTable(
     }
 
     @Override
+    public boolean isAnswered(Tuple request) throws DatapathException {
+        return table.isAnswered(request);
+    }
+
+    @Override
     public boolean hasPendingLoss() {
         return table.hasPendingLoss();
     }

@@ -100,7 +100,7 @@ public final class ConnectionLog implements AutoCloseable {
     private static int connections(List<LogRecord> records) {
         int count = 0;
         for (LogRecord record : records) {
-            count += record instanceof LogRecord.Connection ? 1 : 0;
+            count += record instanceof LogRecord.Gap ? 0 : 1;
         }
         return count;
     }

@@ -174,6 +174,12 @@ public final class ConnectionRecorder {
         }
     }
 
+    /** Logs a member's failure to accept a handshake. {@code asked} leads from the client to that member. */
+    public void onFailedAttempt(Tuple request, Tuple asked, int member, boolean refused) {
+        services.flatMap(logged -> logged.find(context.scope().listenerId(request), member))
+                .ifPresent(names -> records.add(new LogRecord.Retry(log.millis(), names, request, asked, refused)));
+    }
+
     /** Notes the controller's changes: the stamp of a connection that has lasted, and the FINs that a peer has seen. */
     public void onUpdated(List<NatTable.Change> changes) throws DatapathException {
         if (!begin()) {

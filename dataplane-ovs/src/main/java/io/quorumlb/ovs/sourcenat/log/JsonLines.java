@@ -37,6 +37,9 @@ final class JsonLines {
     private static final byte[] START = key("start");
     private static final byte[] DURATION = ascii("\",\"durationMillis\":");
     private static final byte[][] ENDS = fields("end", LogRecord.End.values());
+    private static final byte[] RETRY = field("event", "retry");
+    private static final byte[] REFUSED = field("cause", "refused");
+    private static final byte[] UNANSWERED = field("cause", "unanswered");
     private static final byte[] GAP = field("event", "gap");
     private static final byte[][] REASONS = fields("reason", LogRecord.Reason.values());
     private static final byte[] RECORDS = ascii("\",\"records\":");
@@ -75,6 +78,8 @@ final class JsonLines {
     void add(LogRecord record) {
         if (record instanceof LogRecord.Connection connection) {
             addConnection(connection);
+        } else if (record instanceof LogRecord.Retry retry) {
+            addRetry(retry);
         } else {
             addGap((LogRecord.Gap) record);
         }
@@ -110,6 +115,23 @@ final class JsonLines {
             size += end.length - 1;
             put('"');
         }
+    }
+
+    private void addRetry(LogRecord.Retry record) {
+        LoggedServices.Names names = record.names();
+        Tuple request = record.request();
+        begin(record.time(), names.service().length() + names.member().length());
+        put(RETRY);
+        put(SERVICE);
+        putText(names.service());
+        put(TCP);
+        putEndpoint(CLIENT, request.source(), request.sourcePort());
+        putEndpoint(VIP, request.destination(), request.destinationPort());
+        putEndpoint(SERVER, record.asked().destination(), record.asked().destinationPort());
+        put(MEMBER);
+        putText(names.member());
+        put(record.refused() ? REFUSED : UNANSWERED);
+        put('"');
     }
 
     private void addGap(LogRecord.Gap gap) {

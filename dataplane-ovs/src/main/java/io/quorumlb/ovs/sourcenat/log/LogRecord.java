@@ -64,6 +64,16 @@ sealed interface LogRecord {
             implements LogRecord {}
 
     /**
+     * A member's failure to accept a handshake.
+     *
+     * @param request from the client to the VIP
+     * @param asked from the client to the member
+     * @param refused false if the member has not responded in time
+     */
+    record Retry(long time, LoggedServices.Names names, Tuple request, Tuple asked, boolean refused)
+            implements LogRecord {}
+
+    /**
      * Marks missing records.
      *
      * @param records their number; 0 if it is unknown

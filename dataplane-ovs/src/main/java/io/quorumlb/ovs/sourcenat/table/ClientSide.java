@@ -53,7 +53,7 @@ public record ClientSide(
         boolean marksFins = (entry.mark() & REPORTING) != 0;
         int closed = ((entry.mark() & CLOSED) != 0 ? marksFins || copied : marksFins && copied) ? 0 : CLOSED;
         int fins = switch (entry.tcp()) {
-            case UNKNOWN, HANDSHAKE, ESTABLISHED -> 0;
+            case UNKNOWN, HANDSHAKE, ANSWERED, ESTABLISHED -> 0;
             case ORIGINAL_CLOSED -> marksFins ? 0 : CLIENT_FIN;
             case REPLY_CLOSED -> marksFins ? 0 : MEMBER_FIN;
             // A duplicate SYN between the two FINs has cleared the mark of the first.
@@ -66,7 +66,7 @@ public record ClientSide(
                 entry.mark() | fins,
                 entry.labelHigh(),
                 entry.labelLow(),
-                entry.tcp() != TcpState.HANDSHAKE,
+                entry.tcp() != TcpState.HANDSHAKE && entry.tcp() != TcpState.ANSWERED,
                 entry.secondsLeft()));
     }
 

@@ -120,6 +120,15 @@ public final class KernelNatTable implements NatTable {
         return found;
     }
 
+    /** Linux deletes an entry whose first reply is a reset. */
+    @Override
+    public boolean isAnswered(Tuple request) throws DatapathException {
+        return get(clientSide, List.of(request))
+                .getFirst()
+                .filter(entry -> entry.tcp() != TcpState.HANDSHAKE)
+                .isPresent();
+    }
+
     @Override
     public List<Optional<NatConnection>> complete(List<ClientSide> clients) throws DatapathException {
         List<Get> requests = new ArrayList<>(clients.size());

@@ -61,6 +61,17 @@ public interface NatTable extends AutoCloseable {
     /** Returns the client sides that have these requests. */
     List<Optional<ClientSide>> clientSides(List<Tuple> requests) throws DatapathException;
 
+    /**
+     * Returns true if a member's reply has passed the entry that a request has now. The userspace datapath finds out only
+     * from the client's ACK, but its flows withhold nothing of an answered handshake.
+     */
+    default boolean isAnswered(Tuple request) throws DatapathException {
+        return clientSides(List.of(request))
+                .getFirst()
+                .filter(client -> !client.state().isClosed())
+                .isPresent();
+    }
+
     /** Returns the connections of these client sides. One that has found no source port has none. */
     List<Optional<NatConnection>> complete(List<ClientSide> clients) throws DatapathException;
 

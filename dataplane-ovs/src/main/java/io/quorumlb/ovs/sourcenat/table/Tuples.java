@@ -23,7 +23,7 @@ public final class Tuples {
                 tuple.source(), tuple.destination(), tuple.protocol(), tuple.sourcePort(), tuple.destinationPort());
     }
 
-    static TransportFrame toFrame(Tuple tuple, MacAddress source, MacAddress destination) {
+    public static TransportFrame toFrame(Tuple tuple, MacAddress source, MacAddress destination) {
         return new TransportFrame(
                 destination,
                 source,

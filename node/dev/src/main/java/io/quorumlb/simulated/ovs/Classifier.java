@@ -135,8 +135,8 @@ final class Classifier {
     }
 
     private Optional<Flow> find(int table, long[] packet) {
-        if (table == FlowKey.CLIENT_TABLE) {
-            return learned.find(packet);
+        if (FlowKey.expires(table)) {
+            return learned.find(table, packet);
         }
         for (CompiledFlow compiled : tables.getOrDefault(table, List.of())) {
             if (compiled.matches(packet)) {
@@ -152,7 +152,7 @@ final class Classifier {
 
         default void onMatch(FlowKey key) {}
 
-        /** Receives a learn action of the client table, with the packet at that point. */
+        /** Receives a learn action for a table whose flows expire, with the packet at that point. */
         default void onLearn(Action.Learn learn, long[] fields) {}
 
         /** Receives a packet that a flow with the cookie sends to the controller. */
@@ -292,7 +292,7 @@ final class Classifier {
                     case Action.ToMeter _ -> {
                         // Simulated meters never drop.
                     }
-                    case Action.Learn learn when learn.key().table() == FlowKey.CLIENT_TABLE -> learn(learn, fields);
+                    case Action.Learn learn when FlowKey.expires(learn.key().table()) -> learn(learn, fields);
                     case Action.Learn _ -> {
                         // The switch adds the flow afterwards, and only for a packet that is not merely traced.
                     }

@@ -145,7 +145,7 @@ final class FlowTables implements Classifier.Observer {
 
     @Override
     public void onMatch(FlowKey key) {
-        if (key.table() == FlowKey.CLIENT_TABLE) {
+        if (FlowKey.expires(key.table())) {
             clients.count(key);
         }
         FlowEntry entry = flows.get(key);
@@ -204,7 +204,7 @@ final class FlowTables implements Classifier.Observer {
         boolean added = false;
         for (Action.Learn learn : Stream.ofNullable(flows.get(matched))
                 .flatMap(FlowTables::learnActions)
-                .filter(action -> action.key().table() != FlowKey.CLIENT_TABLE)
+                .filter(action -> !FlowKey.expires(action.key().table()))
                 .toList()) {
             added |= add(learn.learned())
                     .filter(before -> before.flow.equals(learn.learned()))

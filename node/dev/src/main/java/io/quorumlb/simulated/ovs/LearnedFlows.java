@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The flows of the table of client affinity, in which all flows expire. They are kept apart
+ * The flows of the tables in which all flows expire. They are kept apart
  * from the other flows, because they change all the time and no flow dump of the controller includes them.
  */
 final class LearnedFlows {
@@ -37,10 +37,10 @@ final class LearnedFlows {
         this.nanos = nanos;
     }
 
-    Optional<Flow> find(long[] fields) {
+    Optional<Flow> find(int table, long[] fields) {
         expire();
         return entries.values().stream()
-                .filter(entry -> entry.compiled.matches(fields))
+                .filter(entry -> entry.compiled.flow.key().table() == table && entry.compiled.matches(fields))
                 .findFirst()
                 .map(entry -> entry.compiled.flow);
     }

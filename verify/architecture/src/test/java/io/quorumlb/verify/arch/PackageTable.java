@@ -334,6 +334,7 @@ final class PackageTable {
         sourceNat("probe", "context", "table", "peer", "copy", "count");
         sourceNat("query", "context", "table", "copy");
         sourceNat("reset", "context", "table", "peer", "copy", "query");
+        sourceNat("retry", "context", "table", "log");
         sourceNat("upkeep", "context", "table", "peer", "copy", "count", "log");
         shell("ovs.sourcenat", with(new String[] {"ovs.sourcenat"}, OUTSIDE_SOURCE_NAT))
                 .with(SLF4J);
