@@ -24,6 +24,15 @@ public interface NatSwitch {
     /** Executes packet-outs and deletions of conntrack entries in order, and returns when the switch has done so. */
     void execute(List<? extends PacketInResponse> requests) throws DatapathException;
 
+    /** Like {@link #execute}, but waits neither for the switch nor for a change of its flows. All requests may be lost together. */
+    default void send(List<? extends PacketInResponse> requests) {
+        try {
+            execute(requests);
+        } catch (DatapathException _) {
+            // They are lost.
+        }
+    }
+
     /** Returns the free entries of the fullest of some zones of the userspace datapath. The default is for no limit. */
     default long room(List<Integer> zones) throws DatapathException {
         return Long.MAX_VALUE;

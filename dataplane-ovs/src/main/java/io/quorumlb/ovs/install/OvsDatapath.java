@@ -114,7 +114,7 @@ public final class OvsDatapath implements Datapath {
             SwitchWatcher watcher,
             Supplier<Optional<SwitchIntent>> intent,
             ConntrackSockets kernel) {
-        this.sourceNat = new OvsNatSwitch(bridge, this::execute, this::meterDrops, clients);
+        this.sourceNat = new OvsNatSwitch(bridge, this::execute, this::sendUnconfirmed, this::meterDrops, clients);
         this.sourcePorts = new SourcePortSwitch(bridge, this::changeTransient, this::dump, sourceNat::session);
         this.packetInHandler = new PacketInHandler(owner, sourceNat::onPacketIn, pathChecker, intent);
         this.bridge = bridge;

@@ -38,6 +38,7 @@ final class OvsNatSwitch implements NatSwitch {
 
     private final OvsBridge bridge;
     private final OvsConnectionTable.Requests requests;
+    private final Consumer<List<? extends PacketInResponse>> unconfirmed;
     private final Meters meters;
     private final ClientTable clients;
     private final Queue<IncomingFrame> packets = new ConcurrentLinkedQueue<>();
@@ -47,9 +48,10 @@ final class OvsNatSwitch implements NatSwitch {
     private final AtomicLong listings = new AtomicLong();
     private volatile Runnable onPacket = () -> {};
 
-    OvsNatSwitch(OvsBridge bridge, OvsConnectionTable.Requests requests, Meters meters, ClientTable clients) {
+    OvsNatSwitch(OvsBridge bridge, OvsConnectionTable.Requests requests, Consumer<List<? extends PacketInResponse>> unconfirmed, Meters meters, ClientTable clients) {
         this.bridge = bridge;
         this.requests = requests;
+        this.unconfirmed = unconfirmed;
         this.meters = meters;
         this.clients = clients;
     }
@@ -112,6 +114,11 @@ final class OvsNatSwitch implements NatSwitch {
                 return batch;
             });
         }
+    }
+
+    @Override
+    public void send(List<? extends PacketInResponse> batch) {
+        unconfirmed.accept(batch);
     }
 
     @Override

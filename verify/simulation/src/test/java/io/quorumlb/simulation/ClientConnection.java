@@ -347,13 +347,46 @@ final class ClientConnection {
                 from.local, from.peer, tuple.protocol.number(), from.localPort, from.peerPort);
     }
 
-    /** Returns the sequence number of all the client's packets, which differs between connections. */
+    /** Returns the sequence number of all the client's packets after its SYN, which differs between connections. */
     int clientSequence() {
         return sequence;
     }
 
+    int synSequence() {
+        return sequence - 1;
+    }
+
     int memberSequence() {
-        return ~sequence;
+        return socket.map(this::memberSequence).orElse(0);
+    }
+
+    int memberSequence(Socket from) {
+        return ~sequence + from.host;
+    }
+
+    /** Returns the socket that a controller's copy of the SYN would create. */
+    Optional<Socket> socketOfTrial(SimNode node, Verdict.Departure departure) {
+        return socketOf(fromClient(node, SYN), new Verdict.Sent(List.of(departure), List.of()))
+                .filter(trial -> !trial.peer.equals(tuple.client));
+    }
+
+    /** Continues with the member whose SYN-ACK a node's controller has passed on. */
+    void continueWith(SimNode node, Socket accepted) {
+        socket = Optional.of(accepted);
+        translator = Optional.of(node);
+        path.clear();
+        path.add(node);
+        answered = true;
+    }
+
+    /** Sends a packet from any member's socket, without an effect on either end. Returns true if it reaches the client. */
+    boolean respondFrom(Socket from, int flags) {
+        return new SimRoutes(world)
+                .neighbour(world.topology.segmentOf(from.host), from.peer)
+                .filter(node -> world.reaches(node, from.host))
+                .stream()
+                .flatMap(node -> world.lan.carry(node, fromMember(node, from, flags), _ -> {}).stream())
+                .anyMatch(verdict -> verdict instanceof Verdict.Sent sent && reachesClient(sent.first()));
     }
 
     /** Sends a packet of the client through a node. A SYN or the first datagram creates the member's socket. */
@@ -403,12 +436,7 @@ final class ClientConnection {
 
     /** Sends a packet of the member through a node. */
     Fate reply(SimNode node, int flags) {
-        Socket from = socket.orElseThrow();
-        String segment = world.topology.segmentOf(from.host);
-        MacAddress sender = world.topology.isRouted(from.host) ? SimTopology.ROUTER_MAC : world.hosts.mac(from.host);
-        var header = new TcpHeader(memberSequence(), clientSequence(), flags);
-        List<Verdict> verdicts = carry(
-                node, packet(segment, sender, node, from.local, from.localPort, from.peer, from.peerPort, header));
+        List<Verdict> verdicts = carry(node, fromMember(node, socket.orElseThrow(), flags));
         Fate fate = verdicts.stream()
                 .flatMap(verdict -> verdict instanceof Verdict.Sent sent ? Stream.of(sent.first()) : Stream.empty())
                 .findFirst()
@@ -495,6 +523,13 @@ final class ClientConnection {
                         packet.destinationPort()));
     }
 
+    private Packet fromMember(SimNode node, Socket from, int flags) {
+        String segment = world.topology.segmentOf(from.host);
+        MacAddress sender = world.topology.isRouted(from.host) ? SimTopology.ROUTER_MAC : world.hosts.mac(from.host);
+        var header = new TcpHeader(memberSequence(from), clientSequence(), flags);
+        return packet(segment, sender, node, from.local, from.localPort, from.peer, from.peerPort, header);
+    }
+
     private Packet fromClient(SimNode node, int flags) {
         return packet(
                 world.topology.uplink(),
@@ -504,7 +539,7 @@ final class ClientConnection {
                 tuple.clientPort,
                 tuple.vip,
                 vipPort,
-                new TcpHeader(clientSequence(), memberSequence(), flags));
+                new TcpHeader(flags == SYN ? synSequence() : clientSequence(), memberSequence(), flags));
     }
 
     private Packet packet(

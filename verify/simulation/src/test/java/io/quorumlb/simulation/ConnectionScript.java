@@ -17,6 +17,10 @@ final class ConnectionScript {
 
     private static final Duration RETRANSMISSION = Duration.ofSeconds(1);
     private static final Duration MEMBER_DELAY = Duration.ofNanos(500_000);
+
+    /** The time in which a controller passes on a withheld SYN-ACK. */
+    private static final Duration PASS_ON_MAX = Duration.ofMillis(10);
+
     private static final int SYN_ATTEMPTS = 4;
     private static final List<Integer> SIZES = List.of(300, SimPorts.MTU);
 
@@ -42,6 +46,8 @@ final class ConnectionScript {
     private final long endsAt;
     private final boolean firstUseOfPort;
     private Optional<SourceNatConnection> sourceNat = Optional.empty();
+    private Optional<RetriedHandshake> retries = Optional.empty();
+    private boolean synAcked;
     private long establishedAt = NOT_YET;
     private Optional<BreakExcuses> excuses = Optional.empty();
     private boolean handshakeMoved;
@@ -76,6 +82,9 @@ final class ConnectionScript {
 
     void open(int attempt) {
         world.sourceNat.onOpen(connection.requestTuple());
+        if (connection.isTcp()) {
+            retries = Optional.of(new RetriedHandshake(world, connection, jitter, this::onPassedSynAck));
+        }
         sendFirst(attempt);
     }
 
@@ -86,36 +95,74 @@ final class ConnectionScript {
         Fate fate = request(habit == Habit.DATAGRAMS ? ACK : SYN);
         Runnable syn = latestFrame;
         if (!(fate instanceof Fate.Delivered)) {
-            retry(attempt, fate);
+            retry(attempt, fate, true);
             return;
         }
         Optional<Excuse> outage = new OutageExcuses(world, connection).find(fate, false);
         Duration toMember = roundTrip(false);
-        Duration toClient = roundTrip(true);
-        if (connection.isTcp() && toMember.plus(toClient).compareTo(RETRANSMISSION) > 0) {
+        if (connection.isTcp() && toMember.plus(roundTrip(true)).compareTo(RETRANSMISSION) > 0) {
             after(RETRANSMISSION, syn);
         }
+        ClientConnection.Socket socket = connection.socket().orElseThrow();
+        Optional<RetriedHandshake> contested = retries.filter(_ -> connection.hasSourceNat());
+        contested.ifPresent(RetriedHandshake::onAccepting);
         after(MEMBER_DELAY.plus(toMember), () -> {
-            Fate response = reply(SYN | ACK);
-            // The network loses some SYN-ACKs.
-            if (!(response instanceof Fate.Delivered) || dice.percent(8)) {
-                retry(attempt, response);
+            if (synAcked) {
+                contested.ifPresent(handshake -> handshake.sendLate(socket));
                 return;
             }
-            if (attempt == 1) {
-                outage.ifPresentOrElse(
-                        excuse -> world.coverage.countOutage(excuse, false),
-                        () -> world.coverage.count(Measure.DEADLINES));
-            }
-            if (connection.hasSourceNat()) {
-                sourceNat = Optional.of(new SourceNatConnection(world, this, connection, isUnambiguous()));
-                if (connection.isTcp() && toClient.isPositive()) {
-                    world.coverage.count(Measure.SLOW_HANDSHAKES);
-                    world.sourceNat.onSynAck(connection, toClient);
+            Fate response = reply(SYN | ACK);
+            if (contested.isPresent() && response instanceof Fate.Dropped) {
+                unlessSynAcked(PASS_ON_MAX, () -> retry(attempt, response, false));
+            } else if (!(response instanceof Fate.Delivered) || losesSynAck()) {
+                retry(attempt, response, false);
+            } else {
+                if (attempt == 1) {
+                    outage.ifPresentOrElse(
+                            excuse -> world.coverage.countOutage(excuse, false),
+                            () -> world.coverage.count(Measure.DEADLINES));
                 }
+                onSynAck();
             }
-            after(dice.millis(1, 100).plus(toClient), this::completeHandshake);
         });
+    }
+
+    private boolean losesSynAck() {
+        return dice.percent(8);
+    }
+
+    private void onPassedSynAck(SimNode node, ClientConnection.Socket socket) {
+        if (synAcked || over || finishing) {
+            return;
+        }
+        if (connection.socket().filter(socket::equals).isEmpty() || excuses.isEmpty()) {
+            excuses.ifPresent(BreakExcuses::close);
+            connection.continueWith(node, socket);
+            excuses = Optional.of(new BreakExcuses(world, connection, isUnambiguous()));
+            world.sourceNat.onTranslated(node, connection);
+        }
+        world.coverage.count(Measure.RETRIED_HANDSHAKES);
+        onSynAck();
+    }
+
+    private void onSynAck() {
+        synAcked = true;
+        Duration toClient = roundTrip(true);
+        retries.ifPresent(RetriedHandshake::onAccepted);
+        stopRetries();
+        if (connection.hasSourceNat()) {
+            sourceNat = Optional.of(new SourceNatConnection(world, this, connection, isUnambiguous()));
+            if (connection.isTcp() && toClient.isPositive()) {
+                world.coverage.count(Measure.SLOW_HANDSHAKES);
+                world.sourceNat.onSynAck(connection, toClient);
+            }
+        }
+        after(dice.millis(1, 100).plus(toClient), this::completeHandshake);
+    }
+
+    private void stopRetries() {
+        retries.ifPresent(RetriedHandshake::close);
+        retries = Optional.empty();
     }
 
     /** Returns what the distance of one end adds to its next response. */
@@ -138,20 +185,42 @@ final class ConnectionScript {
         client.repetition().ifPresent(delay -> world.scheduler.after(delay, latestFrame));
     }
 
-    private void retry(int attempt, Fate fate) {
+    /**
+     * Plans the client's next attempt.
+     *
+     * @param ofRequest false if the member's response has not arrived
+     */
+    private void retry(int attempt, Fate fate, boolean ofRequest) {
         if (!(fate instanceof Fate.Delivered)) {
             onFailure(fate).filter(_ -> attempt == 1).ifPresent(excuse -> world.coverage.countOutage(excuse, true));
         }
         if (fate instanceof Fate.Dropped && failures > 0) {
             world.sourceNat.onSynDropped(connection, () -> failures--);
         }
-        if (attempt >= SYN_ATTEMPTS) {
-            after(RETRANSMISSION, this::endUnestablished);
-        } else if (failures > 0 && connection.isRefused(fate)) {
-            after(RETRANSMISSION, () -> reconnect(attempt + 1));
-        } else {
-            after(RETRANSMISSION, () -> sendFirst(attempt + 1));
+        boolean reset = connection.isRefused(fate);
+        boolean translated = connection.hasSourceNat();
+        if (ofRequest && translated && (fate instanceof Fate.NoResponse || fate instanceof Fate.Banned)) {
+            retries.ifPresent(handshake -> handshake.onFailed(reset));
         }
+        unlessSynAcked(RETRANSMISSION, () -> {
+            boolean refused = retries.filter(RetriedHandshake::takeRefusal).isPresent() || (reset && !translated);
+            if (attempt >= SYN_ATTEMPTS) {
+                retries.filter(_ -> !refused).ifPresent(RetriedHandshake::onTimeout);
+                endUnestablished();
+            } else if (failures > 0 && refused) {
+                reconnect(attempt + 1);
+            } else {
+                sendFirst(attempt + 1);
+            }
+        });
+    }
+
+    private void unlessSynAcked(Duration delay, Runnable step) {
+        after(delay, () -> {
+            if (!synAcked) {
+                step.run();
+            }
+        });
     }
 
     /** A client does not retransmit a SYN that the server's host has answered. Its next attempt has another port. */
@@ -495,6 +564,7 @@ final class ConnectionScript {
     private void end(Runnable count) {
         if (!over) {
             over = true;
+            stopRetries();
             excuses.ifPresent(BreakExcuses::close);
             sourceNat.filter(it -> !it.isReset()).ifPresent(SourceNatConnection::close);
             count.run();

@@ -92,6 +92,13 @@ enum Invariant {
     /** No controller sends a source NAT connection that closed on its own node within 450 ms. */
     SHORT_CONNECTIONS_ARE_NOT_COPIED,
     /**
+     * A new source NAT connection through a sound node fails only if every member that it may try has failed it, or has just
+     * refused another client.
+     */
+    HANDSHAKES_TRY_OTHER_MEMBERS,
+    /** After one member's SYN-ACK, a sound node passes that of no other member to the client. */
+    ONE_MEMBER_ACCEPTS,
+    /**
      * Within 3 s after the cluster ends a source NAT connection, both ends have an exact reset, even if they are idle.
      * See {@code docs/internals/protocol/simulated-connections.md#source-nat}.
      */

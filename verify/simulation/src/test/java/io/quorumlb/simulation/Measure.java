@@ -18,6 +18,7 @@ enum Measure {
     NOT_COPIED("connections too short for a copy"),
     /** Source NAT handshakes that have outlasted a peer's wait for an unknown connection. */
     SLOW_HANDSHAKES("handshakes of distant clients"),
+    RETRIED_HANDSHAKES("handshakes that a controller has completed"),
     RESET_BY_PROBE("connections reset at both ends after a probe"),
     /** Connections that kept sending after the admission of their member's successor. */
     FORMER_PRIMARY("connections to a former primary"),

@@ -29,10 +29,11 @@ final class SourceNatChecks {
     private static final Duration PASS_ON_MAX = Duration.ofMillis(100);
 
     private final World world;
-    private final Map<TcpHeader, Runnable> droppedSyns = new HashMap<>();
+    private final Map<Integer, Runnable> droppedSyns = new HashMap<>();
     /** The last time at which a node's number of unprotected connections was known, or did not have to be. */
     private final Map<NodeId, Long> knownAt = new HashMap<>();
 
+    private final Map<Integer, Long> refusedAt = new HashMap<>();
     private final Map<String, Long> fillingAt = new HashMap<>();
     private final List<SourceNatConnection> connections = new ArrayList<>();
     private final List<BiConsumer<SimNode, Verdict.Departure>> listeners = new ArrayList<>();
@@ -159,18 +160,29 @@ final class SourceNatChecks {
 
     /** Passes a packet that a controller has sent to the end that it reaches, if any. */
     void onPacket(SimNode from, Verdict.Departure departure) {
-        listeners.forEach(listener -> listener.accept(from, departure));
+        List.copyOf(listeners).forEach(listener -> listener.accept(from, departure));
         List.copyOf(connections).forEach(connection -> connection.onPacket(from, departure));
         TcpHeader header = departure.packet().tcpHeader();
         if (header.flags() == TcpHeader.SYN) {
-            Optional.ofNullable(droppedSyns.remove(header)).ifPresent(Runnable::run);
+            Optional.ofNullable(droppedSyns.remove(header.sequence())).ifPresent(Runnable::run);
         }
     }
 
     /** Runs the action if a controller passes on a SYN that its switch has just kept from a failed member. */
     void onSynDropped(ClientConnection connection, Runnable ifPassedOn) {
-        var header = new TcpHeader(connection.clientSequence(), connection.memberSequence(), TcpHeader.SYN);
-        droppedSyns.put(header, ifPassedOn);
-        world.scheduler.after(PASS_ON_MAX, () -> droppedSyns.remove(header));
+        droppedSyns.put(connection.synSequence(), ifPassedOn);
+        world.scheduler.after(PASS_ON_MAX, () -> droppedSyns.remove(connection.synSequence()));
+    }
+
+    void onRefusal(int host) {
+        refusedAt.put(host, world.now());
+    }
+
+    /** Returns the hosts that have refused a SYN since a time. */
+    List<Integer> refusingSince(long time) {
+        return refusedAt.entrySet().stream()
+                .filter(refusal -> refusal.getValue() >= time)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 }

@@ -53,5 +53,8 @@ public final class ClientSideLayout {
     /** In the label's high half: the controller may try other members, so the member's SYN-ACK goes to it. */
     public static final long LABEL_HIGH_CONTESTED = 1L << 50;
 
+    /** In the label's high half: the member has refused the handshake, and the controller awaits the client's next SYN. */
+    public static final long LABEL_HIGH_PARKED = 1L << 51;
+
     private ClientSideLayout() {}
 }

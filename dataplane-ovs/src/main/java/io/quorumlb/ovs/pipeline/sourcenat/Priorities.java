@@ -283,8 +283,14 @@ final class Priorities {
 
     /** Table 68. */
     static final class HandshakePriority {
+        /** Releases the SYN of a refused handshake to the controller. */
+        static final Priority PARKED_SYN = Priority.of(HANDSHAKE, 210);
+
         /** Shows the SYN to the controller. */
         static final Priority REPEATED_SYN = Priority.of(HANDSHAKE, 200);
+
+        /** Skips the check of table 59, because a refusal has deleted the member side. */
+        static final Priority ABANDONED_SYN = Priority.of(HANDSHAKE, 160);
 
         static final Priority SYN = Priority.of(HANDSHAKE, 150);
 

@@ -64,30 +64,25 @@ public record RetryActions(SwitchIntent intent) {
      * @param ingress the OpenFlow port on which the client's packets arrive from {@code sender}
      */
     public List<Action> open(Tuple request, Route route, MacAddress sender, int ingress) {
-        Nat toMember = Nat.destination(route.asked().destination(), route.asked().destinationPort());
-        return commit(request, route.member(), toMember, route.bucket(), sender, ingress);
+        return commit(request, route, sender.value(), ingress);
     }
 
-    /**
-     * Makes a SYN create a client-side entry without a member, so that the client's next SYN is released to the
-     * controller. Its translation leads to no host, because a late reset of the member would close the entry.
-     */
-    public List<Action> park(Tuple request, MacAddress sender, int ingress) {
-        Nat nowhere = Nat.destination(ProbeNetwork.host(request.source().family()).address(), request.destinationPort());
-        return commit(request, 0, nowhere, 0, sender, ingress);
+    /** Like {@link #open}, for a member that has refused. The client's next SYN is then released to the controller. */
+    public List<Action> park(Tuple request, Route route, MacAddress sender, int ingress) {
+        return commit(request, route, sender.value() | ClientSideLayout.LABEL_HIGH_PARKED, ingress);
     }
 
-    private List<Action> commit(Tuple request, int member, Nat nat, int bucket, MacAddress sender, int ingress) {
-        int mark = ClientSideLayout.KNOWN | ClientSideLayout.REPORTING | member;
+    private List<Action> commit(Tuple request, Route route, long labelHigh, int ingress) {
+        int mark = ClientSideLayout.KNOWN | ClientSideLayout.REPORTING | route.member();
         long unanswered = intent.datapath() == DatapathType.NETDEV ? ClientSideLayout.LABEL_HIGH_UNANSWERED : 0;
         Action commit = SourceNatState.commit(
                         intent.zones().clientSide(),
                         new Action.SetField(Field.CT_MARK, Integer.toUnsignedLong(mark)),
                         Action.SetField.wide(
                                 Field.CT_LABEL,
-                                sender.value() | unanswered,
-                                (long) bucket << ClientSideLayout.LABEL_STAMP | Integer.toUnsignedLong(ingress)))
-                .with(nat);
+                                labelHigh | unanswered,
+                                (long) route.bucket() << ClientSideLayout.LABEL_STAMP | Integer.toUnsignedLong(ingress)))
+                .with(Nat.destination(route.asked().destination(), route.asked().destinationPort()));
         return address(request).then(commit).actions();
     }
 

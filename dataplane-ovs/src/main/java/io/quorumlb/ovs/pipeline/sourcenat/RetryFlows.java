@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_HIGH_PARKED;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
@@ -141,22 +142,37 @@ public final class RetryFlows {
     /** On the userspace datapath the first SYN passes table 57 too. On the kernel datapath table 58 checks the port. */
     private void addRepeatedSyn(IpFamily family) {
         Match unanswered = inState(marked(TcpFlags.syn(family), 0, 0), ConntrackState.NEW, 0);
-        var decide = new ActionList(DECIDE);
         flows.add(
                 UpkeepPriority.RETRY,
                 kernel ? unanswered : Stage.NONE.of(unanswered),
                 COOKIE,
-                (kernel ? decide.then(Stage.RETRY.set()) : decide).apply(),
-                goTo(PipelineTable.SOURCE));
+                (kernel ? new ActionList(Stage.RETRY.set()) : new ActionList())
+                        .then(DECIDE)
+                        .apply());
+        Match syn = TcpFlags.syn(family);
+        Match parked = syn.with(labelled(LABEL_HIGH_PARKED));
+        Action toMember = call(PipelineTable.SOURCE);
+        flows.add(
+                HandshakePriority.PARKED_SYN,
+                parked.with(RETRIED, 1),
+                Cookie.of(Cookie.Kind.RELEASE, 0, 0),
+                ControllerLimit.RETRIES.bySource().then(WHOLE_PACKET).apply());
         Action contest = new Action.SetField(Field.CT_LABEL, LABEL_HIGH_CONTESTED, 0, LABEL_HIGH_CONTESTED, 0);
         flows.add(
                 HandshakePriority.REPEATED_SYN,
-                TcpFlags.syn(family).with(RETRIED, 1),
+                syn.with(RETRIED, 1),
                 REPEATED_SYN,
                 Instruction.ApplyActions.of(
                         ControllerLimit.RETRIES.bySource().then(WHOLE_PACKET).cloned(),
-                        SourceNatState.commit(intent.zones().clientSide(), contest)));
-        flows.add(HandshakePriority.SYN, TcpFlags.syn(family), COOKIE);
+                        SourceNatState.commit(intent.zones().clientSide(), contest),
+                        toMember));
+        flows.add(
+                HandshakePriority.ABANDONED_SYN, parked, COOKIE, Instruction.ApplyActions.of(Stage.NONE.set(), toMember));
+        flows.add(HandshakePriority.SYN, syn, COOKIE, Instruction.ApplyActions.of(toMember));
+    }
+
+    private static Match.Term labelled(long highBit) {
+        return new Match.Term(Field.CT_LABEL, highBit, 0, highBit, 0);
     }
 
     private void addRefusals(IpFamily family) {
@@ -204,7 +220,7 @@ public final class RetryFlows {
         flows.add(
                 ReplyUpkeepPriority.CONTESTED,
                 marked(TcpFlags.synAck(family), 0, 0)
-                        .with(new Match.Term(Field.CT_LABEL, LABEL_HIGH_CONTESTED, 0, LABEL_HIGH_CONTESTED, 0)),
+                        .with(labelled(LABEL_HIGH_CONTESTED)),
                 WITHHELD,
                 actions.then(withhold().actions()).apply());
     }

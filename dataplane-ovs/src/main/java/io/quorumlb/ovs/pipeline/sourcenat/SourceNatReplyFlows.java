@@ -125,7 +125,7 @@ public final class SourceNatReplyFlows {
         flows.add(
                 ClientReplyPriority.OWN_SOURCE,
                 Headers.to(Headers.ip(source.family()), source),
-                SourceNatFlows.NO_CONNECTION);
+                Cookie.of(Cookie.Kind.MISS, 0, PipelineTable.CLIENT_REPLY.id()));
     }
 
     /** The address's node may be gone, so the node that has taken it over resets the unknown connections. */

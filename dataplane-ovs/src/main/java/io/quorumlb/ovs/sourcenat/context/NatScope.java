@@ -170,7 +170,9 @@ public final class NatScope {
                 .isPresent();
     }
 
-    private boolean keeps(ServedListener listener, int member, IpAddress address, int port) {
+    /** Returns true if the flows pass a listener's requests to a member at this address and port. */
+    public boolean keeps(ServedListener listener, int member, IpAddress address, int port) {
+        index();
         Placed placed = members.get(member);
         if (placed == null
                 || !listener.reaches(placed.pool().id())

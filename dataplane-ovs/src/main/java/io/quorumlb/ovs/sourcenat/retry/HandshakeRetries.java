@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.sourcenat.retry;
 
+import io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
@@ -114,7 +115,7 @@ public final class HandshakeRetries {
         if (handshake == null) {
             return false;
         }
-        boolean parked = packet.clientSide(packet.tuple(), 0).member() == 0;
+        boolean parked = (packet.frame().high(Field.CT_LABEL) & ClientSideLayout.LABEL_HIGH_PARKED) != 0;
         if (parked && isPlainSyn(packet) && (handshake.syn == null || isRepetition(handshake, packet))) {
             onSyn(handshake, packet);
             return true;
@@ -218,7 +219,7 @@ public final class HandshakeRetries {
             // The client's next SYN may have opened another entry. If not, that SYN causes another refusal.
             finish(handshake);
         } else {
-            packets.park(refusal);
+            packets.park(refusal, handshake.first().route);
             handshake.nextTrialAt = now;
             advance(handshake);
         }
@@ -295,6 +296,11 @@ public final class HandshakeRetries {
             decide(handshake, Optional.of(handshake.first()));
             return;
         }
+        if (!order.isKept(handshake.request, trial.route)) {
+            packets.reset(trial.route, handshake.sequence);
+            finish(handshake);
+            return;
+        }
         packets.open(handshake.request, syn, trial.route, Objects.requireNonNull(trial.response).packet());
         decide(handshake, Optional.of(trial));
     }
@@ -357,7 +363,7 @@ public final class HandshakeRetries {
     }
 
     /** Sends all packets so far. */
-    public void flush() throws DatapathException {
+    public void flush() {
         packets.flush();
     }
 

@@ -82,6 +82,14 @@ final class RetryOrder {
                         .map(member -> route(listener, member, request, 0)));
     }
 
+    /** Returns true if the flows would still pass a connection on a route that was chosen earlier. */
+    boolean isKept(Tuple request, Route route) {
+        return scope.listener(request)
+                .filter(listener -> scope.keeps(
+                        listener, route.member(), route.asked().destination(), route.asked().destinationPort()))
+                .isPresent();
+    }
+
     private Route route(ServedListener listener, ServedMember member, Tuple request, int slot) {
         int port = listener.memberPort(member);
         var asked = new Tuple(

@@ -2,7 +2,6 @@ package io.quorumlb.ovs.sourcenat.retry;
 
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.hash.Tuple;
-import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
 import io.quorumlb.ovs.openflow.PacketInResponse;
@@ -51,13 +50,13 @@ final class RetryPackets {
     }
 
     /** Replaces the entry of a refused handshake, so that the client's next SYN reaches the controller. */
-    void park(MemberResponse refusal) {
+    void park(MemberResponse refusal, Route route) {
         Tuple request = refusal.asked();
         IncomingFrame packet = refusal.packet();
         deleteClientSide(request);
         add(new OutgoingFrame(
                 segment(request, new TcpHeader(refusal.sequence(), 0, TcpHeader.SYN)),
-                actions().park(request, packet.destination(), (int) packet.register(Registers.OUT_PORT))));
+                actions().park(request, route, packet.destination(), (int) packet.register(Registers.OUT_PORT))));
     }
 
     /** Gives a connection to the member that has accepted its trial, and passes the SYN-ACK to the client. */
@@ -75,11 +74,12 @@ final class RetryPackets {
         output.addAll(EntryPackets.delete(intent().zones().clientSide(), tuple));
     }
 
-    void flush() throws DatapathException {
+    /** The client repeats its SYN after a loss, and waiting for a busy switch would hold up the copies. */
+    void flush() {
         if (!output.isEmpty()) {
             List<PacketInResponse> requests = List.copyOf(output);
             output.clear();
-            context.bridge().execute(requests);
+            context.bridge().send(requests);
         }
     }
 

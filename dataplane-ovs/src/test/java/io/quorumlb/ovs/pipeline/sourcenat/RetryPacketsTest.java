@@ -263,6 +263,18 @@ public class RetryPacketsTest extends ThreeNodeFixture {
     }
 
     @Test
+    void withheldRefusalIsRepeatedAfterTheControllersDeath() throws DatapathException {
+        start(all());
+        inject(Fault.RESET, 1, 2, FAR_MEMBER);
+        var attempt = CompletableFuture.supplyAsync(() -> attemptTrying(all(), 1));
+        Conditions.await(() -> hits(1) > 0);
+
+        net.node(1).nat().stop();
+
+        assertEquals(FlatHost.REFUSED, attempt.join());
+    }
+
+    @Test
     void poolWithOneAttemptPassesTheRefusal() throws DatapathException {
         start(all());
         serve(all().withConnectAttempts(1));

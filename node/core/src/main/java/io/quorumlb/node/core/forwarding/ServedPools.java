@@ -63,7 +63,7 @@ public final class ServedPools {
                 cluster.model().forwardingOf(generation.poolId()),
                 TrackingIntents.pool(cluster, generation),
                 generation.primacy().isPresent(),
-                1);
+                3);
     }
 
     /**
