@@ -224,7 +224,9 @@ class MinimalManifestTest {
                     .putAllLabels(pool.getLabelsMap());
             additions.add(Site.newBuilder().addListeners(listener));
             if (choices.nextBoolean()) {
+                // Both or neither: a lone NAME-udp keeps its name only by the node's completion, which is bypassed.
                 additions.add(Site.newBuilder()
+                        .addListeners(listener)
                         .addListeners(listener.setName(pool.getName() + "-udp").setProtocol(Protocol.PROTOCOL_UDP)));
             }
             for (int i = 0; i < 8; i++) {
