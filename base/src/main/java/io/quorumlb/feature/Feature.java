@@ -145,7 +145,9 @@ public enum Feature {
     /** A node checks its paths when a peer requests that for a planned move. */
     FRESH_PATH_CHECKS(7),
     /** The nodes' cluster ports are committed, and no listener or probe may reach them. */
-    ADDRESS_CONFINEMENT(7);
+    ADDRESS_CONFINEMENT(7),
+    /** A pool may set the number of members that a handshake tries. The default applies at every level. */
+    CONNECT_ATTEMPTS(7);
 
     private static final int HIGHEST_LEVEL =
             Arrays.stream(values()).mapToInt(Feature::level).max().orElseThrow();

@@ -76,6 +76,25 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void connectAttemptsAreASettingOfServicesAndPools() {
+        ok("service create retried 198.51.100.217:80 a=198.51.100.218 --connect-attempts 5");
+        assertShows(eventually("pool show retried"), "connect_attempts +5");
+        assertShows(ok("export --minimal"), "connectAttempts: 5");
+
+        assertShows(ok("pool set retried --connect-attempts 1"), "5 -> 1");
+        assertShows(ok("service set retried --connect-attempts 3"), "1 -> 3");
+        cluster.runUntil("pool show retried", shown -> shown.out().matches("(?s).*connect_attempts +3.*"));
+        assertFalse(ok("export --minimal").out().contains("connectAttempts"));
+
+        for (String invalid : List.of("0", "9")) {
+            CommandResult rejected = cluster.run("pool set retried --connect-attempts " + invalid)
+                    .endsWith(ExitCode.USAGE);
+            assertTrue(rejected.err().contains("1..8"), rejected::toString);
+        }
+        ok("service delete retried");
+    }
+
+    @Test
     void serviceTakesNetworksInPlaceOfAList() {
         String create =
                 "service create fenced 198.51.100.171:80,443 198.51.100.172 --deny-list 203.0.113.0/24,192.0.2.0/25";

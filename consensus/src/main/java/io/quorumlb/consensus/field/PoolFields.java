@@ -70,6 +70,9 @@ public final class PoolFields {
     public static final ObjectField<Pool, Boolean> PATH_CHECKS =
             new ObjectField<>("path_checks", "path checks", Pool::pathChecks, Pool::withPathChecks);
 
+    public static final ObjectField<Pool, Integer> CONNECT_ATTEMPTS =
+            new ObjectField<>("connect_attempts", "connect attempts", Pool::connectAttempts, Pool::withConnectAttempts);
+
     public static final ObjectField<Pool, Optional<ServiceParts>> SERVICE =
             new ObjectField<>("service", "service", Pool::service, Pool::withService);
 
@@ -101,6 +104,7 @@ public final class PoolFields {
             LOG_CONNECTIONS,
             HOST_TIMEOUT,
             PATH_CHECKS,
+            CONNECT_ATTEMPTS,
             SERVICE,
             LABELS);
 

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.ProbeAddress;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
+import io.quorumlb.net.ConnectAttempts;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Tunnel;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -44,6 +45,7 @@ import java.util.Optional;
  * @param hostTimeout the time for which the host of a member that is down must be silent to count as unreachable;
  *     empty for the default
  * @param pathChecks true if the nodes check the paths from their source addresses to the members
+ * @param connectAttempts the number of members that a source NAT handshake may try, 1..{@value ConnectAttempts#MAX}
  * @param service the other objects of the pool's service; empty if only their names connect them
  * @param portPool true for a linked pool that the state machine maintains for a port of a service
  * @param furtherPorts the TCP ports that a member must accept besides passing the monitor, in ascending order; the
@@ -79,6 +81,7 @@ public record Pool(
         boolean logConnections,
         Optional<Duration> hostTimeout,
         boolean pathChecks,
+        int connectAttempts,
         Optional<ServiceParts> service,
         boolean portPool,
         List<Integer> furtherPorts,
@@ -93,7 +96,7 @@ public record Pool(
     /** Selects the pools whose connections are logged. */
     public static final IdFilter<Pool> LOGGED = new IdFilter<>(Pool::logConnections);
 
-    /** Validates the name, the slot count, the timeouts and the member counts. */
+    /** Validates the name, the slot count, the timeouts, the attempts and the member counts. */
     public Pool {
         ObjectName.require("pool name", name);
         SlotTable.requireSlots(slots);
@@ -104,6 +107,7 @@ public record Pool(
         PoolTimeout.LEASE.require(lease);
         hostTimeout.ifPresent(PoolTimeout.HOST::require);
         affinityTimeout.ifPresent(PoolTimeout.AFFINITY::require);
+        ConnectAttempts.require(connectAttempts);
         if (minEligible < 1 || minEligible > MIN_ELIGIBLE_MAX) {
             throw new IllegalArgumentException(
                     "min_eligible %d of pool '%s' is outside 1..%d".formatted(minEligible, name, MIN_ELIGIBLE_MAX));
@@ -144,6 +148,7 @@ public record Pool(
                 false,
                 Optional.empty(),
                 true,
+                ConnectAttempts.DEFAULT,
                 Optional.empty(),
                 false,
                 List.of(),

@@ -11,6 +11,7 @@ import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.model.PoolUpgrade;
 import io.quorumlb.consensus.model.ServiceParts;
 import io.quorumlb.consensus.wire.FieldBindings.Binding;
+import io.quorumlb.net.ConnectAttempts;
 import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.Tunnel;
 import io.quorumlb.proto.v1.PoolOrBuilder;
@@ -125,6 +126,10 @@ public final class PoolCodec {
                                     message.setPathChecks(false);
                                 }
                             }),
+                    new Binding<>(
+                            PoolFields.CONNECT_ATTEMPTS,
+                            message -> ConnectAttempts.require(ConnectAttempts.fromWire(message.getConnectAttempts())),
+                            (message, attempts) -> message.setConnectAttempts(ConnectAttempts.toWire(attempts))),
                     new Binding<>(
                             PoolFields.SERVICE,
                             PoolCodec::service,

@@ -32,6 +32,7 @@ import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.ConnectAttempts;
 import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.InterfacePrefix;
@@ -171,6 +172,10 @@ final class RandomObjects {
                                 ? Optional.of(Duration.ofSeconds(interval.toMillis() % 2 == 0 ? 30 : 2))
                                 : Optional.empty())
                 .pathChecks(forwarding != Forwarding.SOURCE_NAT || interval.toMillis() % 4 != 0)
+                .connectAttempts(
+                        forwarding == Forwarding.SOURCE_NAT && interval.toMillis() % 7 < 3
+                                ? 1 + (int) (interval.toMillis() % ConnectAttempts.MAX)
+                                : ConnectAttempts.DEFAULT)
                 .onFailure(forwarding == Forwarding.DIRECT ? OnFailure.DRAIN : OnFailure.RESET)
                 .tcpIdleTimeout(
                         forwarding == Forwarding.NAT

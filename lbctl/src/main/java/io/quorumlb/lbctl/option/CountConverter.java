@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.option;
 
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.ConnectAttempts;
 import io.quorumlb.net.Tunnel;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -45,6 +46,13 @@ public class CountConverter implements ITypeConverter<Integer> {
     public static final class Connections extends CountConverter {
         Connections() {
             super(0, 10_000_000);
+        }
+    }
+
+    /** Parses the number of members that a handshake may try. */
+    static final class Attempts extends CountConverter {
+        Attempts() {
+            super(1, ConnectAttempts.MAX);
         }
     }
 

@@ -8,6 +8,7 @@ import io.quorumlb.lbctl.option.GuardOptions;
 import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.option.PathCheckOptions;
 import io.quorumlb.lbctl.option.PrimaryOptions;
+import io.quorumlb.lbctl.option.RetryOptions;
 import io.quorumlb.lbctl.option.TimeoutOptions;
 import io.quorumlb.lbctl.option.TunnelOptions;
 import io.quorumlb.lbctl.output.EnumNames;
@@ -90,6 +91,9 @@ final class PoolOptions {
     private final PathCheckOptions pathChecks = new PathCheckOptions();
 
     @Mixin
+    private final RetryOptions retries = new RetryOptions();
+
+    @Mixin
     private final MonitorOptions monitor = new MonitorOptions();
 
     @Mixin
@@ -118,6 +122,7 @@ final class PoolOptions {
         tunnel.applyTo(desired);
         log.applyTo(desired);
         pathChecks.applyTo(desired);
+        retries.applyTo(desired);
         minEligible.ifPresent(desired::setMinEligible);
         expectedHealthy.ifPresent(desired::setExpectedHealthy);
         desired.setMonitor(desired.hasMonitor() ? monitor.applyTo(desired.getMonitor()) : monitor.newMonitor());

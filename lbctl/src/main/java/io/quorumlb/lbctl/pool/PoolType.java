@@ -12,6 +12,7 @@ import io.quorumlb.lbctl.output.OnFailureText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.PoolTimeouts;
 import io.quorumlb.lbctl.output.Table;
+import io.quorumlb.net.ConnectAttempts;
 import io.quorumlb.net.Tunnel;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.BalanceMethod;
@@ -77,6 +78,9 @@ public final class PoolType extends ObjectType<ListPoolsResponse, Pool> {
         }
         if (pool.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT && !pool.hasPathChecks()) {
             shown.setPathChecks(true);
+        }
+        if (pool.getForwarding() == Forwarding.FORWARDING_SOURCE_NAT) {
+            shown.setConnectAttempts(ConnectAttempts.fromWire(pool.getConnectAttempts()));
         }
         if (ForwardingText.isNat(pool.getForwardingValue())) {
             shown.setForwarding(Forwarding.FORWARDING_NAT);

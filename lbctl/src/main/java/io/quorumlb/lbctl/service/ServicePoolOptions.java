@@ -6,6 +6,7 @@ import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.MonitorOptions;
 import io.quorumlb.lbctl.option.PathCheckOptions;
 import io.quorumlb.lbctl.option.PrimaryOptions;
+import io.quorumlb.lbctl.option.RetryOptions;
 import io.quorumlb.lbctl.option.TimeoutOptions;
 import io.quorumlb.lbctl.option.TunnelOptions;
 import io.quorumlb.lbctl.output.EnumNames;
@@ -62,6 +63,9 @@ final class ServicePoolOptions {
     private final PathCheckOptions pathChecks = new PathCheckOptions();
 
     @Mixin
+    private final RetryOptions retries = new RetryOptions();
+
+    @Mixin
     private final MonitorOptions monitor = new MonitorOptions();
 
     /** Applies the options that are given. */
@@ -77,5 +81,6 @@ final class ServicePoolOptions {
         tunnel.applyTo(pool);
         log.applyTo(pool);
         pathChecks.applyTo(pool);
+        retries.applyTo(pool);
     }
 }

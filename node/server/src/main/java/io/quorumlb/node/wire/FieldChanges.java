@@ -7,6 +7,7 @@ import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.model.PoolTimeout;
 import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.net.ConnectAttempts;
 import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.proto.v1.FieldChange;
 import io.quorumlb.proto.v1.HealthMonitor;
@@ -177,6 +178,8 @@ public final class FieldChanges {
                 Optional.of(millis(pool.getLeaseMillis(), PoolTimeout.LEASE_DEFAULT));
             case Pool.PATH_CHECKS_FIELD_NUMBER ->
                 Optional.of(Boolean.toString(!pool.hasPathChecks() || pool.getPathChecks()));
+            case Pool.CONNECT_ATTEMPTS_FIELD_NUMBER ->
+                Optional.of(Integer.toString(ConnectAttempts.fromWire(pool.getConnectAttempts())));
             case Pool.UDP_IDLE_TIMEOUT_MILLIS_FIELD_NUMBER ->
                 Optional.of(millis(pool.getUdpIdleTimeoutMillis(), PoolTimeout.UDP_IDLE_DEFAULT));
             default -> Optional.empty();

@@ -139,7 +139,8 @@ class FeatureTest {
         "WITNESSES, witness",
         "FAIL_OPEN_HANDOVER, fail_open_owners",
         "CLIENT_RATE_LIMIT, max_new_connections_per_second_per_client",
-        "PREFERRED_NODES, preferred_nodes"
+        "PREFERRED_NODES, preferred_nodes",
+        "CONNECT_ATTEMPTS, connect_attempts"
     })
     void featureHasTheLevelOfItsField(Feature feature, String field) throws IOException {
         Pattern marked = Pattern.compile(" " + field + " = \\d+ \\[" + MARK.pattern());

@@ -4,9 +4,11 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.maglev.TableMember;
+import io.quorumlb.net.ConnectAttempts;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.install.state.BuiltTable;
@@ -63,7 +65,11 @@ public final class ServedPools {
                 cluster.model().forwardingOf(generation.poolId()),
                 TrackingIntents.pool(cluster, generation),
                 generation.primacy().isPresent(),
-                3);
+                cluster.model()
+                        .pools()
+                        .find(generation.poolId())
+                        .map(Pool::connectAttempts)
+                        .orElse(ConnectAttempts.DEFAULT));
     }
 
     /**
