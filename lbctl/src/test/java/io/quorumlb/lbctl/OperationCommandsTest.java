@@ -68,6 +68,7 @@ class OperationCommandsTest {
                   observer: 'n1'
                   probes {
                     node: 'n1' answered: true health: HEALTH_UP since_millis: 700000 streak: 2 streak_success: true
+                    retries { refused: 12 unanswered: 3 accepted: 5 failed: 1 }
                     results { age_millis: 400 success: true took_millis: 2 detail: '200 in 2 ms' }
                     results { age_millis: 1400 took_millis: 500 detail: 'no answer within 500 ms' }
                   }

@@ -111,6 +111,21 @@ class ServicePortsViewTest {
     }
 
     @Test
+    void explainShowsTheRetriesOfOtherPorts() {
+        var response = ExplainMemberResponse.newBuilder();
+        var port = response.addOtherPortsBuilder();
+        port.addObserversBuilder().setObserver("n1");
+        port.addObserversBuilder()
+                .setObserver("n2")
+                .getProbesBuilder()
+                .getRetriesBuilder()
+                .setRefused(7);
+        node.answers("ExplainMember", response.build());
+        String out = CommandResult.at(node, "member explain web/a").out();
+        assertTrue(out.matches("(?s).*other ports:\\n[^\\n]*\\n  retries on n2: 7 refused, 0 unanswered.*"), out);
+    }
+
+    @Test
     void memberListHasOneRowWithTheStateOfEachPort() {
         var response = ListMembersResponse.newBuilder();
         var status = response.addMembersBuilder().addPorts("80→8080").setEffectiveWeight(100);

@@ -15,6 +15,7 @@ import io.quorumlb.proto.v1.GenerationCause;
 import io.quorumlb.proto.v1.Health;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MemberRetries;
 import io.quorumlb.proto.v1.MemberTurn;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.NodeProbes;
@@ -41,9 +42,19 @@ final class ExplainView implements View<ExplainMemberResponse> {
         showDetails(ports.getFirst(), page);
         if (ports.size() > 1) {
             page.blankLine().line("other ports:");
-            ports.stream().skip(1).forEach(port -> page.line(headline(port)));
+            ports.stream().skip(1).forEach(port -> showOtherPort(port, page));
         }
         page.blankLine().line("reported by %s".formatted(response.getAnsweredBy()));
+    }
+
+    private static void showOtherPort(ExplainMemberResponse port, Page page) {
+        page.line(headline(port));
+        port.getObserversList().stream()
+                .filter(observer -> observer.getProbes().hasRetries())
+                .forEach(observer -> page.line("  retries on %s: %s"
+                        .formatted(
+                                observer.getObserver(),
+                                describeRetries(observer.getProbes().getRetries()))));
     }
 
     private static Cell headline(ExplainMemberResponse response) {
@@ -163,6 +174,9 @@ final class ExplainView implements View<ExplainMemberResponse> {
         if (!probes.getPathCheck().isEmpty()) {
             page.line("  path check: " + probes.getPathCheck());
         }
+        if (probes.hasRetries()) {
+            page.line("  retries: " + describeRetries(probes.getRetries()));
+        }
         for (ProbeOutcome result : probes.getResultsList()) {
             page.line(new Cell(
                     "  %s ago: %s in %d ms%s%s"
@@ -174,6 +188,11 @@ final class ExplainView implements View<ExplainMemberResponse> {
                                     parenthesise(result.getDetail())),
                     result.getSuccess() ? Cell.Tone.PLAIN : Cell.Tone.BAD));
         }
+    }
+
+    private static String describeRetries(MemberRetries retries) {
+        return "%d refused, %d unanswered, %d accepted for other members, %d failed on every attempt"
+                .formatted(retries.getRefused(), retries.getUnanswered(), retries.getAccepted(), retries.getFailed());
     }
 
     private static String describeProbeState(ExplainMemberResponse response, NodeProbes probes) {

@@ -50,6 +50,7 @@ public final class NodeMeters implements AutoCloseable {
     private final SharedLinkMeters sharedLinkMeters = new SharedLinkMeters(registry);
     private final ConnectionTableMeters connectionTableMeters = new ConnectionTableMeters(registry);
     private final SourceNatMeters sourceNatMeters = new SourceNatMeters(registry);
+    private final RetryMeters retryMeters = new RetryMeters(registry);
     private final KernelLimitMeters kernelLimitMeters = new KernelLimitMeters(registry);
     private final WebhookMeters webhookMeters = new WebhookMeters(registry);
     private final NodeCounters counters;
@@ -204,6 +205,7 @@ public final class NodeMeters implements AutoCloseable {
         TrackedConnections tracked = counters.tracked().get();
         Optional<NatStatus> translated = sourceNat.get();
         sourceNatMeters.update(translated);
+        retryMeters.update(translated.orElse(NatStatus.NONE).totals().retries(), statuses);
         poolMeters.update(
                 counters.pools().get(),
                 configured,

@@ -4,12 +4,15 @@ import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.node.core.forwarding.ProbeObstacles;
 import io.quorumlb.node.core.health.state.ProbeView;
 import io.quorumlb.node.core.path.PathConditions;
+import io.quorumlb.node.core.sourcenat.SourceNatProtection;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.connection.RetryCounts;
+import io.quorumlb.proto.v1.MemberRetries;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.ProbeOutcome;
 
-/** Converts a node's own probe results for a member to their wire form. */
+/** Converts a node's own probe results and retry counters for a member to their wire form. */
 public final class ProbesCodec {
     private ProbesCodec() {}
 
@@ -22,7 +25,19 @@ public final class ProbesCodec {
             ProbeObstacles.of(state, member, now).ifPresent(message::setObstacle);
             message.setPathCheck(PathConditions.describe(state, member, now));
         });
+        SourceNatProtection.status(state)
+                .map(status -> status.totals().retries().get(memberId))
+                .ifPresent(counts -> message.setRetries(toWire(counts)));
         return message.build();
+    }
+
+    private static MemberRetries toWire(RetryCounts counts) {
+        return MemberRetries.newBuilder()
+                .setRefused(counts.refused())
+                .setUnanswered(counts.unanswered())
+                .setAccepted(counts.accepted())
+                .setFailed(counts.failed())
+                .build();
     }
 
     private static void fill(NodeProbes.Builder message, ProbeView view) {

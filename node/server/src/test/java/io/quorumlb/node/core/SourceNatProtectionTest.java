@@ -4,6 +4,7 @@ import static io.quorumlb.node.core.ClusterFixture.N1;
 import static io.quorumlb.node.core.ClusterFixture.N2;
 import static io.quorumlb.node.core.ClusterFixture.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,14 +27,18 @@ import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.peer.PeerStatistics;
 import io.quorumlb.node.state.StateWatch;
+import io.quorumlb.node.wire.ProbesCodec;
 import io.quorumlb.ovs.connection.EntryCounts;
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.OpenConnections;
+import io.quorumlb.ovs.connection.RetryCounts;
 import io.quorumlb.proto.v1.GetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
+import io.quorumlb.proto.v1.MemberRetries;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import java.time.Duration;
 import java.util.HashSet;
@@ -190,6 +195,35 @@ class SourceNatProtectionTest {
         sim.run(SETTLE);
         assertEquals(List.of(), progress("n2").getIncompleteTablesList());
         assertEquals(Optional.of(OpenConnections.NONE), SourceNatCounts.complete(state(N2)));
+    }
+
+    @Test
+    void retriesAreReportedOnRequestAndNotByGossip() {
+        List<Integer> members =
+                List.copyOf(state(N2).cluster().model().members().keySet());
+        observe(0);
+        sim.run(SETTLE);
+        var gossiped = state(N2).datapath().sourceNat().protection().report();
+
+        var retries = new TreeMap<>(Map.of(members.getFirst(), new RetryCounts(1, 2, 3, 4)));
+        var totals = new NatStatus.Totals(0, 0, 0, 0, 0, 0, retries);
+        sim.node(N2)
+                .deliver(new NodeEvent.SourceNatObserved(
+                        new NatStatus(0, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, totals)));
+        sim.run(SETTLE.multipliedBy(3));
+
+        MonotonicTime now = sim.now();
+        assertEquals(
+                MemberRetries.newBuilder()
+                        .setRefused(1)
+                        .setUnanswered(2)
+                        .setAccepted(3)
+                        .setFailed(4)
+                        .build(),
+                ProbesCodec.toWire(state(N2), members.getFirst(), now).getRetries());
+        assertFalse(ProbesCodec.toWire(state(N2), members.getLast(), now).hasRetries());
+        assertFalse(ProbesCodec.toWire(state(N1), members.getFirst(), now).hasRetries());
+        assertEquals(gossiped, state(N2).datapath().sourceNat().protection().report());
     }
 
     private void observe(NatStatus.Unknown reason) {

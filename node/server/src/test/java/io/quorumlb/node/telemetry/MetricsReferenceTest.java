@@ -25,8 +25,8 @@ import io.quorumlb.node.core.report.Redundancy;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.limits.KernelLimit;
 import io.quorumlb.node.limits.LimitStatus;
-import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.OpenConnections;
+import io.quorumlb.ovs.connection.RetryCounts;
 import io.quorumlb.testing.GeneratedFile;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -117,7 +117,8 @@ class MetricsReferenceTest {
                     .withAdmission(new Admission(new Admission.Signals(() -> false, () -> false, () -> true), () -> 0))
                     .withKernelLimits(() -> List.of(limit))
                     .withSourcePorts(() -> OptionalDouble.of(0))
-                    .withSourceNat(() -> Optional.of(NatStatus.NONE))
+                    .withSourceNat(() -> Optional.of(
+                            SampleReports.retried(Map.of(drained.member().id(), new RetryCounts(1, 0, 0, 0)))))
                     .withRedundancy(() -> new Redundancy(List.of(), ""))
                     .withOpenConnections(() -> Optional.of(OpenConnections.NONE))
                     .withSimulatedTraffic()

@@ -22,6 +22,9 @@ import io.quorumlb.node.core.report.state.RepairCounts;
 import io.quorumlb.node.core.report.state.RouteReport;
 import io.quorumlb.node.core.report.state.SwitchReport;
 import io.quorumlb.node.core.report.state.TableReport;
+import io.quorumlb.ovs.connection.EntryCounts;
+import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.RetryCounts;
 import io.quorumlb.ovs.flow.SwitchSilence;
 import io.quorumlb.ovs.pipeline.counter.DropCause;
 import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
@@ -129,5 +132,11 @@ final class SampleReports {
                 packets(6),
                 List.of(new TrafficView.OfLeaving(be1, 2)),
                 new TrafficView.Copies(30, 2, 50));
+    }
+
+    /** Returns the status of a source NAT controller with these retries, by member ID. */
+    static NatStatus retried(Map<Integer, RetryCounts> retries) {
+        var totals = new NatStatus.Totals(0, 0, 0, 0, 0, 0, new TreeMap<>(retries));
+        return new NatStatus(0, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, totals);
     }
 }
