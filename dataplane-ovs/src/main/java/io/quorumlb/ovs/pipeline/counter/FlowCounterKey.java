@@ -58,6 +58,12 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
                 Comparator.comparingInt(Returned::memberId).thenComparing(Returned::reply);
     }
 
+    /** A member's SYN-ACKs to the clients of a source NAT listener with a single port. They also count as {@link Returned}. */
+    record Accepted(int memberId, Reply reply) implements FlowCounterKey {
+        private static final Comparator<Accepted> ORDER =
+                Comparator.comparingInt(Accepted::memberId).thenComparing(Accepted::reply);
+    }
+
     /** Packets of connections that predate the handover of their slots. */
     record Older(int poolId) implements FlowCounterKey {
         private static final Comparator<Older> ORDER = Comparator.comparingInt(Older::poolId);
@@ -130,8 +136,7 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
         }
         if (Cookie.isKind(cookie, Cookie.Kind.UN_DNAT)) {
             return reply(flow)
-                    .map(reply ->
-                            List.<FlowCounterKey>of(new Replied(reply), new Returned(Cookie.object(cookie), reply)))
+                    .map(reply -> fromMember(flow, Cookie.object(cookie), reply))
                     .orElse(List.of());
         }
         if (table == PipelineTable.ECHO.id() && Cookie.isKind(cookie, Cookie.Kind.ECHO)) {
@@ -174,6 +179,12 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
                                 .isPresent());
         var forwarded = new Forwarded(listener, member);
         return opens ? List.of(forwarded, new Opened(listener, member), new Opened(listener, 0)) : List.of(forwarded);
+    }
+
+    private static List<FlowCounterKey> fromMember(Flow flow, int member, Reply reply) {
+        return flow.key().match().term(Field.TCP_FLAGS).isPresent()
+                ? List.of(new Replied(reply), new Returned(member, reply), new Accepted(member, reply))
+                : List.of(new Replied(reply), new Returned(member, reply));
     }
 
     /** Returns true for a flow that counts the packets of connections which predate a handover. */
@@ -241,6 +252,7 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
             case Copies _ -> 9;
             case Filtered _ -> 10;
             case Opened _ -> 11;
+            case Accepted _ -> 12;
         };
     }
 
@@ -257,6 +269,7 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
             case Opened one -> Opened.ORDER.compare(one, (Opened) other);
             case Replied one -> Replied.ORDER.compare(one, (Replied) other);
             case Returned one -> Returned.ORDER.compare(one, (Returned) other);
+            case Accepted one -> Accepted.ORDER.compare(one, (Accepted) other);
             case Echoed _ -> 0;
             case Filtered one -> Integer.compare(one.listenerId(), ((Filtered) other).listenerId());
             case Copies one -> one.event().compareTo(((Copies) other).event());

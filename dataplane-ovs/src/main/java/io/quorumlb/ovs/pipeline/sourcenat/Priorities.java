@@ -201,6 +201,10 @@ final class Priorities {
         static final Priority ICMP_REFUSAL = Priority.of(CLIENT_REPLY, 8510);
 
         static final Priority ICMP_ERROR = Priority.of(CLIENT_REPLY, 8500);
+
+        /** Counts the SYN-ACKs that a client has not acknowledged yet. */
+        static final Priority ACCEPTED = Priority.of(CLIENT_REPLY, 8010);
+
         static final Priority SINGLE_PORT = Priority.of(CLIENT_REPLY, 8000);
         static final Priority PORT_RANGE = Priority.of(CLIENT_REPLY, 1000);
         static final Priority ALL_PORTS = Priority.of(CLIENT_REPLY, 200);

@@ -264,9 +264,22 @@ public final class SourceNatReplyFlows {
                         cookie,
                         toClient);
             }
+            if (transport == Protocol.TCP && first == last) {
+                flows.add(ClientReplyPriority.ACCEPTED, synAcks(listener.vip(), first, member), cookie, toClient);
+            }
         } else {
             flows.add(ClientReplyPriority.ALL_PORTS, replies, cookie, toClient);
         }
+    }
+
+    /**
+     * A member that starts a ban repeats the SYN-ACKs whose ACKs it drops, so those do not match. Table 65 tests the same
+     * flags and bits of every reply, so the megaflow masks stay the same.
+     */
+    private static Match synAcks(IpAddress vip, int port, ServedMember member) {
+        return ConntrackState.valid(Headers.from(TcpFlags.synAck(vip.family()), vip), ConntrackState.REPLY)
+                .with(Field.CT_MARK, member.id(), ConntrackMark.MEMBER | CARRIED | COPIED)
+                .with(Field.TCP_SRC, port);
     }
 
     private static void addErrors(SwitchIntent intent, IpFamily family, FlowList flows) {

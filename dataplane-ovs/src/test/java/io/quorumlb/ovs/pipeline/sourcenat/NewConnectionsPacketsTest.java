@@ -33,6 +33,21 @@ class NewConnectionsPacketsTest extends ThreeNodeFixture {
 
     @ParameterizedTest
     @EnumSource
+    void synAckCountsOnceAsAcceptedOnTheNodeThatOpens(IpFamily tested) throws DatapathException {
+        family = tested;
+        serve(pool(1));
+        var accepted = new FlowCounterKey.Accepted(MEMBER_1, new FlowCounterKey.Reply(POOL, vip(), 6, 80));
+        List<Long> before = perNode(accepted);
+
+        Connection connection = connect(net.client(), 80);
+        awaitCopied(connection);
+        assertEquals(FlatHost.OK, connection.echo(20_000));
+
+        assertEquals(List.of(1L, 0L, 0L), since(before, accepted));
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void copiesAndAMovedVipOpenNoConnection(IpFamily tested) throws DatapathException {
         family = tested;
         serve(pool(1));

@@ -67,6 +67,8 @@ public final class TrafficCounters {
             case FlowCounterKey.Replied(var reply) -> listener(cluster, reply).isPresent();
             case FlowCounterKey.Returned(int member, var reply) ->
                 present.test(member) && listener(cluster, reply).isPresent();
+            case FlowCounterKey.Accepted(int member, var reply) ->
+                present.test(member) && listener(cluster, reply).isPresent();
             case FlowCounterKey.Echoed _, FlowCounterKey.Copies _ -> true;
             case FlowCounterKey.Older _ -> false;
             case FlowCounterKey.Heard(int member) -> mayLeave(cluster, member(model, departing, member));
@@ -177,6 +179,7 @@ public final class TrafficCounters {
                         FlowCounterKey.Filtered _,
                         FlowCounterKey.Forwarded _,
                         FlowCounterKey.Opened _,
+                        FlowCounterKey.Accepted _,
                         FlowCounterKey.Echoed _,
                         FlowCounterKey.Copies _,
                         FlowCounterKey.Older _,
