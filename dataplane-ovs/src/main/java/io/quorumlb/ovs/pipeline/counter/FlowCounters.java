@@ -44,15 +44,15 @@ public final class FlowCounters {
     private final SortedMap<Integer, InstalledMeter> meters;
     private final SortedMap<FlowCounterKey, PacketCount> totals;
 
-    private final SortedMap<Integer, Boolean> opened;
+    private final SortedMap<FlowCounterKey, Long> handshakes;
 
     private FlowCounters(
             FlowSet flows,
             Set<FlowCounterKey> withoutFlow,
             SortedMap<Integer, InstalledMeter> meters,
             SortedMap<FlowCounterKey, PacketCount> totals,
-            SortedMap<Integer, Boolean> opened) {
-        this.opened = Collections.unmodifiableSortedMap(opened);
+            SortedMap<FlowCounterKey, Long> handshakes) {
+        this.handshakes = Collections.unmodifiableSortedMap(handshakes);
         this.flows = flows;
         this.withoutFlow = withoutFlow;
         this.meters = meters;
@@ -125,27 +125,23 @@ public final class FlowCounters {
         unfed.retainAll(next.keySet());
         SortedMap<Integer, InstalledMeter> allMeters = new TreeMap<>(snapshot.meters());
         allMeters.putAll(snapshot.otherMeters());
-        return new FlowCounters(snapshot.own(), unfed, allMeters, next, opened(increases));
+        return new FlowCounters(snapshot.own(), unfed, allMeters, next, handshakes(increases));
     }
 
-    /** Returns the members that have got new source NAT connections since the dump before, each with whether it has replied at all. */
-    public SortedMap<Integer, Boolean> opened() {
-        return opened;
+    /** Returns the packets by which the totals of opened and of accepted connections have risen since the dump before. */
+    public SortedMap<FlowCounterKey, Long> handshakes() {
+        return handshakes;
     }
 
-    private static SortedMap<Integer, Boolean> opened(Map<FlowCounterKey, PacketCount> increases) {
-        SortedMap<Integer, Boolean> members = new TreeMap<>();
+    private static SortedMap<FlowCounterKey, Long> handshakes(Map<FlowCounterKey, PacketCount> increases) {
+        SortedMap<FlowCounterKey, Long> counts = new TreeMap<>();
         increases.forEach((key, increase) -> {
-            if (key instanceof FlowCounterKey.Opened(int _, int member) && member != 0 && increase.packets() > 0) {
-                members.put(member, false);
+            if ((key instanceof FlowCounterKey.Opened || key instanceof FlowCounterKey.Accepted)
+                    && increase.packets() > 0) {
+                counts.put(key, increase.packets());
             }
         });
-        increases.forEach((key, increase) -> {
-            if (key instanceof FlowCounterKey.Returned(int member, var _) && increase.packets() > 0) {
-                members.replace(member, true);
-            }
-        });
-        return members;
+        return counts;
     }
 
     /** A flow also counts the packets that its meter drops, so only the meter has their number. */

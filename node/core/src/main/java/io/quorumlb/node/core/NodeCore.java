@@ -26,6 +26,7 @@ import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.network.NeighbourPings;
 import io.quorumlb.node.core.network.NetworkPolling;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.path.ClientHandshakes;
 import io.quorumlb.node.core.path.EchoRounds;
 import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.node.core.path.PathResults;
@@ -164,8 +165,10 @@ public final class NodeCore {
                 PrimaryLease.onConfirmed(step, number, passed);
             case NodeEvent.ProposalFinished(Command command, var outcome) -> onProposalFinished(step, command, outcome);
             case NodeEvent.SwitchRead(var snapshot, long flowMods) -> {
+                var previousDump = step.counters().readAt();
                 TrafficCounters.onSwitchRead(step, snapshot);
-                PathScheduler.onSwitchRead(step);
+                // The counts of a controller's first dump may have any age.
+                previousDump.ifPresent(since -> ClientHandshakes.onSwitchRead(step, since));
                 FlowReconciler.onSwitchRead(step, snapshot, flowMods);
                 PrimaryLease.onSwitchRead(step);
             }

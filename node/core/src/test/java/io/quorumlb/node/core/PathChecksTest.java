@@ -85,10 +85,23 @@ class PathChecksTest {
 
     /** Counts a client's SYN to each member. */
     private void connect(NodeId node) {
+        count(node, FlowCounterKey.Opened.class, 1);
+    }
+
+    private void count(NodeId node, Class<? extends FlowCounterKey> kind, long packets) {
         FakeSwitch ovs = sim.node(node).ovs;
         ovs.flows.values().stream()
-                .filter(flow -> FlowCounterKey.of(flow).stream().anyMatch(FlowCounterKey.Opened.class::isInstance))
-                .forEach(flow -> ovs.packets.merge(flow.key(), 1L, Long::sum));
+                .filter(flow -> FlowCounterKey.of(flow).stream().anyMatch(kind::isInstance))
+                .forEach(flow -> ovs.packets.merge(flow.key(), packets, Long::sum));
+    }
+
+    /** Counts SYNs and SYN-ACKs for each member on n1, once per second. */
+    private void serve(int opened, int accepted, int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            count(N1, FlowCounterKey.Opened.class, opened);
+            count(N1, FlowCounterKey.Accepted.class, accepted);
+            sim.run(Duration.ofSeconds(1));
+        }
     }
 
     private List<PathCheck> checks(NodeId node) {
@@ -326,7 +339,7 @@ class PathChecksTest {
     }
 
     @Test
-    void clientsCauseAtMostOneCheckPerMemberInFourSeconds() {
+    void unansweredClientsCauseAtMostOneCheckPerMemberInFourSeconds() {
         for (int i = 0; i < 20; i++) {
             connect(N1);
             sim.run(Duration.ofSeconds(1));
@@ -334,6 +347,66 @@ class PathChecksTest {
         long count =
                 checks(N1).stream().filter(check -> check.memberId() == MEMBER).count();
         assertTrue(count >= 4 && count <= 6, () -> count + " checks");
+    }
+
+    @Test
+    void memberThatAcceptsClientsGetsNoCheckUntilTheyStop() {
+        for (int client = 0; client < 20; client++) {
+            serve(1, 1, 1);
+            sim.run(Duration.ofMillis(6_500));
+        }
+        assertEquals(List.of(), checks(N1));
+        assertTrue(explain(MEMBER).startsWith("port 9090 passed "), () -> explain(MEMBER));
+
+        sim.until(() -> !checks(N1).isEmpty(), Duration.ofMinutes(1));
+    }
+
+    @Test
+    void synAckThatCountsInTheNextDumpCausesNoCheck() {
+        for (int client = 0; client < 8; client++) {
+            serve(1, 0, 1);
+            serve(0, 1, 1);
+            sim.run(Duration.ofMillis(4_500));
+        }
+        assertEquals(List.of(), checks(N1));
+    }
+
+    @Test
+    void retriedConnectionIsAPassOfTheMemberThatAcceptsIt() {
+        serve(0, 1, 70);
+        assertEquals(List.of(), checks(N1));
+    }
+
+    @Test
+    void rateLimitThatFollowsTheVipMovesNothing() {
+        VipOwner before = cluster.owner(OF_N1);
+        serve(15, 4, 3);
+        ban(N1, Outcome.TIMED_OUT, MEMBER, SECOND);
+        // A standby's failure makes the owner check too.
+        ban(N3, Outcome.REJECTED, MEMBER);
+        serve(15, 4, 90);
+
+        assertFalse(checks(N1).isEmpty());
+        assertEquals(List.of(), findings(N1));
+        assertEquals(before, cluster.owner(OF_N1));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REJECTED", "TIMED_OUT"})
+    void earlierSynAcksHideNoBan(Outcome outcome) {
+        serve(10, 10, 5);
+        ban(N1, outcome, MEMBER, SECOND);
+        serve(10, 1, 1);
+        cluster.awaitMovedFrom(OF_N1, N1, BOUND.minusSeconds(1));
+    }
+
+    @Test
+    void synAckEndsAVerdict() {
+        sim.nodes().forEach(node -> ban(node.self, Outcome.REJECTED, MEMBER, SECOND));
+        connect(N1);
+        sim.until(() -> findings(N1).size() == 2, BOUND);
+        serve(1, 1, 3);
+        assertEquals(List.of(), findings(N1));
     }
 
     @Test

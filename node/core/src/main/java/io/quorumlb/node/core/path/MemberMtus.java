@@ -10,13 +10,17 @@ import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.Neighbour;
 import io.quorumlb.node.core.network.state.NeighbourKey;
 import io.quorumlb.node.core.path.LinkComparison.Need;
+import io.quorumlb.node.core.path.state.EchoTarget;
+import io.quorumlb.node.core.path.state.LinkQuality;
 import io.quorumlb.node.core.path.state.PathHistory;
 import io.quorumlb.node.core.report.state.PathIds;
+import io.quorumlb.node.core.report.state.PathReport;
 import io.quorumlb.node.core.state.StepContext;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Compares the MTU of one link with those that the members announce to the path checks. A node forwards packets of the
@@ -47,6 +51,32 @@ final class MemberMtus {
         this.larger = LARGEST.select(step.paths().histories(), mtu -> own > 0 && mtu > own, Integer.MAX_VALUE).stream()
                 .flatMap(id -> onSegment(id).stream())
                 .toList();
+    }
+
+    /**
+     * Returns true if a finding or a move may rest on a member's MTU. Only a path check shows a change of it.
+     *
+     * @param mtu the MTU that the member has announced; 0 if that is unknown
+     */
+    static boolean needsCheck(StepContext step, int memberId, int mtu) {
+        if (mtu == 0) {
+            return true;
+        }
+        return step.paths().links().entrySet().stream().anyMatch(entry -> {
+            LinkQuality link = entry.getValue();
+            int own = link.report().mtu();
+            boolean limited = link.targets().values().stream()
+                    .anyMatch(target -> target.host().role() == EchoTarget.Role.MEMBER
+                            && target.host().id() == memberId
+                            && target.misses() > 0);
+            Predicate<PathReport> hasLarger = peer -> peer.links()
+                            .getOrDefault(entry.getKey(), PathReport.Link.UNKNOWN)
+                            .mtu()
+                    > own;
+            return limited
+                    || (link.mismatch().isPresent() && mtu > own)
+                    || PeerReports.anyMatch(step.gossip(), hasLarger);
+        });
     }
 
     /** Returns the evidence that the link has to carry larger packets. */

@@ -108,6 +108,9 @@ public final class PathResults {
         if (outcome == PathCheck.Outcome.UNKNOWN) {
             return false;
         }
+        if (ClientHandshakes.succeed(step, route.pathId())) {
+            return false; // The member admits this address, and may only limit its rate.
+        }
         if (probe == null || !probe.up() || probe.failing()) {
             return false; // The health check is about to decide.
         }
@@ -178,7 +181,8 @@ public final class PathResults {
                 .orElse(LinkLoad.UNKNOWN);
     }
 
-    private static PathHistory requestSizeCheck(StepContext step, int id, PathHistory path) {
+    /** Gives a member that has passed to the next echo round, unless it has had one lately. */
+    static PathHistory requestSizeCheck(StepContext step, int id, PathHistory path) {
         PathSchedule schedule = step.paths().schedule();
         boolean recent = path.sizeCheckedAt()
                 .filter(at -> !step.now.reached(at.plus(PathScheduler.ROUTINE_PERIOD.dividedBy(2))))

@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.feature.Feature;
@@ -131,9 +132,7 @@ public final class PathRoutes {
         SegmentPort port = verified.segments().get(segment.name());
         Attachment link = state.settings().segments().get(segment.name());
         Optional<MacAddress> nextHop = macs.mac(segment, address);
-        List<IpAddress> sources = segment.network(address.family())
-                .map(network -> network.sourcesOf(state.settings().self()))
-                .orElse(List.of());
+        List<IpAddress> sources = sources(model, member, state.settings().self());
         if (port == null || link == null || nextHop.isEmpty() || sources.isEmpty()) {
             return Optional.empty();
         }
@@ -159,6 +158,15 @@ public final class PathRoutes {
                 sources.size(),
                 link,
                 now.plus(timeout.multipliedBy(2).plus(RESULT_OVERDUE))));
+    }
+
+    /** Returns the source addresses from which a node connects to a member. */
+    static List<IpAddress> sources(Model model, Member member, NodeId node) {
+        return model.segments()
+                .find(member.segmentId())
+                .flatMap(segment -> segment.network(member.key().address().family()))
+                .map(network -> network.sourcesOf(node))
+                .orElse(List.of());
     }
 
     /** A member that is quick enough for its health check is quick enough for a path check. */

@@ -30,14 +30,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Starts this node's path checks, with each heartbeat. A member's port gets one per minute, and more while clients connect to it
- * or a node's check fails. Clients' packets only trigger checks, because a client can forge them.
+ * Starts this node's path checks, with each heartbeat. A member's port gets one per minute, and more while a node's check
+ * fails. {@link ClientHandshakes} postpones or hastens them.
  */
 public final class PathScheduler {
     static final Duration ROUTINE_PERIOD = Duration.ofMinutes(1);
-
-    /** The shortest period that new connections can cause. */
-    private static final Duration TRAFFIC_PERIOD = Duration.ofSeconds(4);
 
     /** The wait of a member that cannot be checked now. */
     static final Duration RETRY = Duration.ofSeconds(5);
@@ -48,10 +45,8 @@ public final class PathScheduler {
     /** Keeps an idle node cheap. A large cluster takes longer than a minute for a round. */
     private static final int ROUTINE_CHECKS_MAX = 4;
 
-    /** The checks of a suspicion precede those that new connections cause, so that the first verdict comes soon. */
+    /** The checks of a suspicion precede those that unanswered clients cause, so that the first verdict comes soon. */
     private static final Duration SUSPICION_LEAD = Duration.ofMinutes(2);
-
-    private static final Duration NO_REPLY_LEAD = Duration.ofMinutes(1);
 
     private PathScheduler() {}
 
@@ -69,22 +64,6 @@ public final class PathScheduler {
         if (ready && (schedule.urgent().isDue(step.now) || schedule.routine().isDue(step.now))) {
             step.datapath().comparison().lastMatched().ifPresent(verified -> start(step, verified));
         }
-    }
-
-    /** Brings the checks of the members forward to which the switch has opened connections. Those without replies go first. */
-    public static void onSwitchRead(StepContext step) {
-        step.counters().counters().opened().forEach((member, replied) -> {
-            for (int id : PathIds.ofMember(member)) {
-                PathHistory path = step.paths().histories().getOrDefault(id, PathHistory.UNCHECKED);
-                if (step.paths().schedule().routine().byId().containsKey(id)
-                        && path.failure().isEmpty()) {
-                    MonotonicTime at = path.checkedAt()
-                            .map(last -> last.plus(TRAFFIC_PERIOD))
-                            .orElse(step.now);
-                    hurry(step, id, replied || !step.now.reached(at) ? at : step.now.plus(NO_REPLY_LEAD.negated()));
-                }
-            }
-        });
     }
 
     private static void followConfiguration(StepContext step) {
@@ -226,11 +205,13 @@ public final class PathScheduler {
         return routes;
     }
 
-    /** Makes the routine checks of all paths due. */
+    /** Makes the routine checks of all paths due, except those on which clients connect. */
     static void checkAll(StepContext step) {
         Deadlines routine = step.paths().schedule().routine();
         for (int id : step.paths().schedule().routine().byId().keySet()) {
-            routine = routine.noLaterThan(id, step.now);
+            if (!ClientHandshakes.succeed(step, id)) {
+                routine = routine.noLaterThan(id, step.now);
+            }
         }
         update(step, step.paths().schedule().withRoutine(routine));
     }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The results of this node's checks of one port of a member. A <em>pass</em> needs a SYN-ACK for each source address, in turn.
+ * The results of this node's checks and its clients' handshakes on one port of a member. A <em>pass</em> needs a SYN-ACK for each source address, in turn.
  *
  * @param checkedAt the time of the last result
  * @param route the index of the next route to check
@@ -20,6 +20,9 @@ import java.util.Optional;
  * @param mtu the MTU that the member has announced; 0 if that is unknown
  * @param sizeCheckedAt the time at which the member was last given to an echo round
  * @param roundTrip the time that the last response has taken
+ * @param clientAcceptedAt the time of the last flow dump in which a client's SYN-ACK counted as a pass; empty once clients
+ *     have gone unanswered since
+ * @param awaited the clients' handshakes of which some lack a SYN-ACK so far
  */
 @RecordBuilder
 public record PathHistory(
@@ -32,7 +35,9 @@ public record PathHistory(
         Optional<ReturnDelay> returnDelay,
         int mtu,
         Optional<MonotonicTime> sizeCheckedAt,
-        Optional<Duration> roundTrip)
+        Optional<Duration> roundTrip,
+        Optional<MonotonicTime> clientAcceptedAt,
+        Optional<Handshakes> awaited)
         implements PathHistoryBuilder.With {
     public static final PathHistory UNCHECKED = new PathHistory(
             Optional.empty(),
@@ -44,11 +49,16 @@ public record PathHistory(
             Optional.empty(),
             0,
             Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
 
     /** The paths that may appear in the node's report or in its faults. */
     public static final IdFilter<PathHistory> NOTEWORTHY =
             new IdFilter<>(path -> path.failure.isPresent() || path.isWatched() || path.returnDelay.isPresent());
+
+    /** The paths on which clients' SYNs await their SYN-ACKs. */
+    public static final IdFilter<PathHistory> AWAITING = new IdFilter<>(path -> path.awaited.isPresent());
 
     /** Stays below the six connections in 30 s at which {@code ufw limit} rejects an address. */
     private static final int PASSES_MIN = 3;
@@ -151,7 +161,9 @@ public record PathHistory(
                         : returnDelay.filter(delay -> !delay.isForgotten(now)),
                 announcedMtu,
                 sizeCheckedAt,
-                roundTrip);
+                roundTrip,
+                clientAcceptedAt,
+                awaited);
     }
 
     /**

@@ -12,7 +12,7 @@ import java.util.List;
  * The times of the path checks.
  *
  * @param model the configuration that the times follow
- * @param urgent by path ID, the checks that follow up a failure or a new connection
+ * @param urgent by path ID, the checks that follow up a failure or an unanswered client
  * @param routine by path ID, the other checks
  * @param inFlight the checks whose results are outstanding
  * @param sizesDue the IDs of the paths whose members the next echo round includes
