@@ -5,6 +5,7 @@ import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.GenerationCause;
+import io.quorumlb.net.Protocol;
 import io.quorumlb.simulation.ClientConnection.Fate;
 import io.quorumlb.simulation.Condition.OfCluster;
 import io.quorumlb.simulation.SimPorts.Port;
@@ -99,7 +100,10 @@ final class PathExcuses {
                         .allMatch(host -> world.bans.find(host, node.id).isEmpty() || bansEveryNode(host));
     }
 
-    /** Returns true if the pool's settings and its mass-failure guard let it spare the members that ban every node. */
+    /**
+     * Returns true if the pool's settings and its mass-failure guard let it spare the members that ban every node. Path checks
+     * show nothing about UDP, so a pool with such a listener keeps them.
+     */
     private boolean canAvoidMember() {
         ClusterState state = world.latest();
         Pool pool = connection.pool(state);
@@ -118,6 +122,8 @@ final class PathExcuses {
             }
         }
         return !pool.singlePrimary()
+                && state.model().listenersReaching(pool.id()).stream()
+                        .allMatch(listener -> listener.traffic().transport().equals(Optional.of(Protocol.TCP)))
                 && others > 0
                 && state.generation(pool.id()).orElseThrow().cause() != GenerationCause.PANIC
                 && banning * 100 <= pool.guards().massFailure() * (banning + others);
