@@ -264,6 +264,24 @@ class PathChecksTest {
     }
 
     @Test
+    void memberThatAdmitsOnlyUdpKeepsItsFlows() {
+        sim.log.operator(new Command.CreateListener("app", TestObjects.listener(0, "dns", OF_N1, Protocol.UDP, 53, 0)));
+        sim.nodes().forEach(node -> ban(node.self, Outcome.TIMED_OUT, MEMBER));
+        connect(N1);
+        sim.run(BOUND.multipliedBy(2));
+
+        assertTrue(serves(MEMBER));
+        assertEquals(List.of(ServiceHealth.State.DEGRADED, ServiceHealth.State.SERVING), listenerStates());
+    }
+
+    private List<ServiceHealth.State> listenerStates() {
+        return ServiceHealthEvaluator.of(sim.node(N2).state(), sim.now()).stream()
+                .filter(health -> health.listener().vip().equals(OF_N1))
+                .map(ServiceHealth::state)
+                .toList();
+    }
+
+    @Test
     void closedPortAffectsOnlyItsListenerAndHidesNoBanOfAnotherPort() {
         Listener tls = TestObjects.listener(0, "tls", OF_N1, Protocol.TCP, 443, 0);
         sim.log.operator(new Command.CreateListener(
@@ -273,12 +291,7 @@ class PathChecksTest {
         sim.nodes().forEach(node -> reject(node.self, closed));
         sim.run(BOUND);
 
-        assertEquals(
-                List.of(ServiceHealth.State.SERVING, ServiceHealth.State.DOWN),
-                ServiceHealthEvaluator.of(sim.node(N2).state(), sim.now()).stream()
-                        .filter(health -> health.listener().vip().equals(OF_N1))
-                        .map(ServiceHealth::state)
-                        .toList());
+        assertEquals(List.of(ServiceHealth.State.SERVING, ServiceHealth.State.DOWN), listenerStates());
         assertTrue(serves(MEMBER) && serves(SECOND));
 
         reject(N1, closed.or(check -> check.memberId() == MEMBER));

@@ -28,7 +28,10 @@ public final class BlockedMembers {
         return PathHistory.NOTEWORTHY.anyIn(own.histories()) || PeerReports.anyMatch(gossip, PathReport::hasBlocked);
     }
 
-    /** Returns the IDs of the members on which every checked port blocks every node that forwards. */
+    /**
+     * Returns the IDs of the members that block every forwarding node on all their listeners. A listener without checks, such
+     * as one for UDP, may still work, and keeps its members.
+     */
     public static SortedSet<Integer> everywhere(NodeState state, MonotonicTime now) {
         if (!isAnySuspected(state.paths(), state.gossip())) {
             return new TreeSet<>();
@@ -40,6 +43,7 @@ public final class BlockedMembers {
         ports.forEach((id, count) -> model.members()
                 .find(id)
                 .filter(member -> PathRoutes.ports(model, member).size() == count)
+                .filter(member -> PathRoutes.coversAllListeners(model, member))
                 .ifPresent(_ -> members.add(id)));
         return members;
     }

@@ -95,6 +95,13 @@ public final class PathRoutes {
         return Collections.unmodifiableList(ports);
     }
 
+    /** Returns true if every listener that leads to a member has its port checked. */
+    static boolean coversAllListeners(Model model, Member member) {
+        List<Integer> checked = ports(model, member);
+        return model.listenersReaching(member.poolId()).stream()
+                .allMatch(listener -> port(listener, member.key()).stream().anyMatch(checked::contains));
+    }
+
     /** Returns a listener's TCP port on a member. A member need not listen on every port of a range, so that has none. */
     public static OptionalInt port(Listener listener, MemberKey member) {
         return listener.traffic() instanceof Traffic.Ports(Protocol protocol, PortRange range, OptionalInt target)
