@@ -102,7 +102,7 @@ final class PathExcuses {
 
     /**
      * Returns true if the pool's settings and its mass-failure guard let it spare the members that ban every node. Path checks
-     * show nothing about UDP, so a pool with such a listener keeps them.
+     * show nothing about UDP, so a pool with such a listener keeps them. Without probes, a rejection may be a stopped server's.
      */
     private boolean canAvoidMember() {
         ClusterState state = world.latest();
@@ -121,7 +121,12 @@ final class PathExcuses {
                 others += member.weight();
             }
         }
+        boolean looksStopped = !pool.monitor().sendsProbes()
+                && world.forwarders().stream()
+                        .flatMap(node -> world.bans.find(connection.host(), node.id).stream())
+                        .anyMatch(SimBans.Rule::rejects);
         return !pool.singlePrimary()
+                && !looksStopped
                 && state.model().listenersReaching(pool.id()).stream()
                         .allMatch(listener -> listener.traffic().transport().equals(Optional.of(Protocol.TCP)))
                 && others > 0
