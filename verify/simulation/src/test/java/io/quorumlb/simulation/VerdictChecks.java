@@ -133,10 +133,7 @@ final class VerdictChecks {
 
     private boolean bansEveryNode(Member member) {
         int host = SimTopology.host(member.key().ipv4().orElseThrow());
-        // Without probes, the path checks cannot tell a stopped server from a ban.
-        boolean looksBanned = !world.settings.monitor().sendsProbes()
-                && world.timeline.within(Condition.OfHost.STOPPED.of(host), PathExcuses.REROUTE_MAX);
-        return looksBanned || world.timeline.within(Condition.OfHost.BANS_ALL.of(host), PathExcuses.REROUTE_MAX);
+        return world.timeline.within(Condition.OfHost.BANS_ALL.of(host), PathExcuses.REROUTE_MAX);
     }
 
     private void require(SimNode leader, Member member, Health health) {

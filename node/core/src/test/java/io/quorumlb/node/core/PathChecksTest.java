@@ -320,6 +320,26 @@ class PathChecksTest {
     }
 
     @Test
+    void stoppedServerOfAPoolWithoutProbesKeepsItsTraffic() {
+        sim.log.operator(new Command.UpdatePool(
+                "app",
+                PoolFields.MONITOR.to(TestObjects.monitor(
+                        new MonitorCheck.None(), Duration.ofSeconds(1), Duration.ofMillis(500), 2, 3))));
+        sim.run(BOUND);
+        sim.nodes().forEach(node -> ban(node.self, Outcome.REJECTED, MEMBER));
+        connect(N1);
+        sim.run(BOUND.multipliedBy(2));
+
+        assertTrue(serves(MEMBER));
+        ServiceHealth health = cluster.service(N2, OF_N1);
+        assertEquals(ServiceHealth.State.DEGRADED, health.state());
+        assertTrue(health.reasons().getFirst().contains("app1 refuses connections to port 9090"), health::toString);
+
+        sim.nodes().forEach(node -> ban(node.self, Outcome.TIMED_OUT, MEMBER));
+        sim.until(() -> !serves(MEMBER), ROUTINE);
+    }
+
+    @Test
     void banOutlastsARestartOfTheServer() {
         ban(N1, Outcome.TIMED_OUT, MEMBER);
         connect(N1);

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.path;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.GossipState;
@@ -12,6 +13,7 @@ import io.quorumlb.node.core.report.state.PathIds;
 import io.quorumlb.node.core.report.state.PathReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -39,13 +41,26 @@ public final class BlockedMembers {
         SortedMap<Integer, Integer> ports = new TreeMap<>();
         sharedPaths(state, now).forEach(id -> ports.merge(PathIds.memberOf(id), 1, Integer::sum));
         Model model = state.cluster().model();
+        Collection<PathReport> reports = reports(state).values();
         SortedSet<Integer> members = new TreeSet<>();
         ports.forEach((id, count) -> model.members()
                 .find(id)
                 .filter(member -> PathRoutes.ports(model, member).size() == count)
                 .filter(member -> PathRoutes.coversAllListeners(model, member))
+                .filter(member -> reports.stream()
+                        .flatMap(report -> report.blockedOf(id).stream())
+                        .noneMatch(blocked -> mayBeStopped(model, member, blocked)))
                 .ifPresent(_ -> members.add(id)));
         return members;
+    }
+
+    /** Returns true if a failure can mean a stopped server, which keeps its traffic in a pool without probes. */
+    public static boolean mayBeStopped(Model model, Member member, PathReport.Blocked blocked) {
+        return blocked.rejected()
+                && model.pools()
+                        .find(member.poolId())
+                        .filter(pool -> !pool.monitor().sendsProbes())
+                        .isPresent();
     }
 
     /**

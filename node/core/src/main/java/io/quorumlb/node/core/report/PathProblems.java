@@ -131,6 +131,15 @@ final class PathProblems {
     }
 
     private Optional<String> describe(NodeId node, int memberId, PathReport.Blocked failure) {
+        Optional<Member> stopped = cluster.model()
+                .members()
+                .find(memberId)
+                .filter(member -> BlockedMembers.mayBeStopped(cluster.model(), member, failure));
+        if (stopped.isPresent()) {
+            return stopped.map(member -> ("member %s refuses connections to port %d from node %s, and keeps its traffic"
+                            + " because its pool has no probes: start its server, or make it admit source address %s")
+                    .formatted(member.name(), failure.port(), node, failure.source()));
+        }
         return BlockedMembers.describe(cluster.model(), PathIds.of(memberId, 0), failure)
                 .map(text -> "%s of node %s: make it listen on that port, or lift its ban of that address"
                         .formatted(text, node));
