@@ -301,12 +301,7 @@ class PathChecksTest {
 
     @Test
     void stoppedServerOfASlowlyCheckedPoolIsNoBan() {
-        sim.log.operator(new Command.UpdatePool(
-                "app",
-                PoolFields.MONITOR.to(TestObjects.monitor(
-                        new MonitorCheck.Tcp(), Duration.ofSeconds(60), Duration.ofMillis(500), 2, 3))));
-        sim.run(Duration.ofSeconds(70));
-        sim.forget();
+        probeRarely();
         sim.answers(MEMBER, false);
         sim.nodes().forEach(node -> ban(node.self, Outcome.REJECTED, MEMBER));
         connect(N1);
@@ -317,6 +312,43 @@ class PathChecksTest {
                 sim.node(N1).wanted(NodeEffect.LogEvent.class).stream()
                         .filter(event -> event.code().equals("path-blocked"))
                         .toList());
+    }
+
+    private void probeRarely() {
+        sim.log.operator(new Command.UpdatePool(
+                "app",
+                PoolFields.MONITOR.to(TestObjects.monitor(
+                        new MonitorCheck.Tcp(), Duration.ofSeconds(60), Duration.ofMillis(500), 2, 3))));
+        sim.run(Duration.ofSeconds(70));
+        sim.forget();
+    }
+
+    private long probes(NodeId node) {
+        return sim.node(node).wanted(NodeEffect.Probe.class).stream()
+                .filter(probe -> probe.target().memberId() == MEMBER)
+                .count();
+    }
+
+    @Test
+    void unansweredClientsMakeAllNodesProbeAtOnce() {
+        probeRarely();
+        sim.until(() -> probes(N1) > 0, ROUTINE);
+        sim.run(Duration.ofSeconds(1));
+        sim.forget();
+        sim.answers(MEMBER, false);
+        connect(N1);
+        sim.until(() -> probes(N1) > 0, Duration.ofSeconds(5));
+        sim.until(() -> probes(N2) > 0 && probes(N3) > 0, Duration.ofSeconds(2));
+    }
+
+    @Test
+    void unansweredClientsAreNoVerdictAndAtMostDoubleTheProbes() {
+        probeRarely();
+        serve(10, 0, 120);
+
+        assertTrue(serves(MEMBER));
+        assertTrue(probes(N1) > 2 && probes(N1) <= 4, () -> probes(N1) + " probes");
+        assertEquals(2, probes(N2));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.quorumlb.node.core.path;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.node.core.path.state.Handshakes;
 import io.quorumlb.node.core.path.state.PathHistory;
 import io.quorumlb.node.core.path.state.PathSchedule;
@@ -96,7 +97,16 @@ public final class ClientHandshakes {
         // A run of failures has its own schedule.
         if (path.failure().isEmpty()) {
             PathScheduler.hurry(step, id, step.now);
+            hastenHealthCheck(step, PathIds.memberOf(id));
         }
+    }
+
+    /** If the probe fails, this node's suspicion makes its peers probe too. */
+    private static void hastenHealthCheck(StepContext step, int memberId) {
+        step.monitor(memberId)
+                .filter(HealthMonitor::sendsProbes)
+                .flatMap(monitor -> step.probes().find(memberId).map(probe -> probe.hastened(step.now, monitor)))
+                .ifPresent(probe -> step.putProbe(memberId, probe));
     }
 
     /** Postpones the routine check, and returns the path with its pass. */

@@ -126,6 +126,17 @@ public record MemberProbe(
                 .build();
     }
 
+    /** Makes the next regular probe due, at the cost of an extra one. A suspected member has fast probes already. */
+    public MemberProbe hastened(MonotonicTime now, HealthMonitor monitor) {
+        boolean waits = up() && !failing() && queue.pending().isEmpty() && !now.reached(next);
+        // Only a full allowance is charged, so that the fast probes after a failure are not held up.
+        return waits && recheck.allowance().permits(now, monitor.interval(), 1)
+                ? with().next(now)
+                        .recheck(recheck.spent(now, monitor.interval()))
+                        .build()
+                : this;
+    }
+
     /** Discards the probes that are not counted yet. */
     public MemberProbe withoutPending() {
         return afterGap().withQueue(queue.cleared());
