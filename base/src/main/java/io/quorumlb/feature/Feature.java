@@ -144,6 +144,8 @@ public enum Feature {
     EXPLICIT_HOST_TIMEOUT(7),
     /** A node checks its paths when a peer requests that for a planned move. */
     FRESH_PATH_CHECKS(7),
+    /** A node reports the share of a pool's weight that blocks it, and the ranking compares those shares. */
+    BLOCKED_SHARES(7),
     /** The nodes' cluster ports are committed, and no listener or probe may reach them. */
     ADDRESS_CONFINEMENT(7),
     /** A pool may set the number of members that a handshake tries. The default applies at every level. */

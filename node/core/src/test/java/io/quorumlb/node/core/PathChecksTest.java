@@ -194,6 +194,45 @@ class PathChecksTest {
         assertEquals(N3, cluster.owner(OF_N1).node());
     }
 
+    private void addTwoMembers() {
+        for (int i = 1; i <= 2; i++) {
+            var key = MemberKey.parse("10.20.0.2:" + (10_000 + i));
+            sim.log.operator(
+                    new Command.CreateMember("app", "p2", new Member(0, 0, 0, "more" + i, key, 1, AdminState.ENABLED)));
+            sim.answers(SECOND + i, true);
+        }
+        sim.run(Duration.ofSeconds(20));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REJECTED", "TIMED_OUT"})
+    void vipMovesOnceToTheNodeThatReachesTheLargerShare(Outcome outcome) {
+        addTwoMembers();
+        ban(N2, outcome, MEMBER);
+        ban(N3, outcome, MEMBER);
+        sim.run(ROUTINE);
+        ban(N1, outcome, SECOND, SECOND + 1, SECOND + 2);
+        connect(N1);
+        cluster.awaitMovedFrom(OF_N1, N1, BOUND);
+
+        VipOwner moved = cluster.owner(OF_N1);
+        sim.run(Duration.ofMinutes(2));
+        assertEquals(moved, cluster.owner(OF_N1));
+    }
+
+    @Test
+    void bansOfEqualSharesMoveNothing() {
+        addTwoMembers();
+        ban(N2, Outcome.REJECTED, MEMBER);
+        ban(N3, Outcome.REJECTED, MEMBER);
+        sim.run(ROUTINE);
+        VipOwner before = cluster.owner(OF_N1);
+        ban(N1, Outcome.REJECTED, SECOND);
+        connect(N1);
+        sim.run(ROUTINE);
+        assertEquals(before, cluster.owner(OF_N1));
+    }
+
     @Test
     void bannedStandbysEndTheRedundancyUntilTheBanIsLifted() {
         ban(N2, Outcome.TIMED_OUT, MEMBER, SECOND);

@@ -18,6 +18,8 @@ final class FaultCodec {
                 .setId(fault.kind().id())
                 .setConfirmed(fault.confirmed())
                 .setReason(fault.reason())
+                .setBlockedPercent(fault.share().least())
+                .setReachedPercent(100 - fault.share().most())
                 .build();
     }
 
@@ -27,7 +29,9 @@ final class FaultCodec {
                 .flatMap(fitness -> find(NodeFault.Scope.values(), message.getScope())
                         .map(scope -> new NodeFault.Kind(fitness, scope, message.getId())))
                 .orElse(NodeFault.Kind.ofNode(Fitness.PARTIAL));
-        return new NodeFault(kind, message.getConfirmed(), message.getReason());
+        int least = Math.clamp(message.getBlockedPercent(), 0, 100);
+        int most = Math.clamp(100L - message.getReachedPercent(), least, 100);
+        return new NodeFault(kind, message.getConfirmed(), message.getReason(), new NodeFault.Share(least, most));
     }
 
     private static <E extends Enum<E>> Optional<E> find(E[] values, String name) {

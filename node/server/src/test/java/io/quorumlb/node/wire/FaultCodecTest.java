@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class FaultCodecTest {
     private static final NodeFault FAULT =
-            new NodeFault(new NodeFault.Kind(Fitness.BLOCKED, NodeFault.Scope.POOL, 7), true, "cannot reach be1");
+            new NodeFault(new NodeFault.Kind(Fitness.BLOCKED, NodeFault.Scope.POOL, 7), true, "cannot reach be1", new NodeFault.Share(25, 50));
 
     @Test
     void faultSurvivesARoundTrip() {

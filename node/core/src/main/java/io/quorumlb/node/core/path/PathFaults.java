@@ -3,6 +3,8 @@ package io.quorumlb.node.core.path;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.pool.PoolGeneration;
+import io.quorumlb.feature.Feature;
+import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.core.path.state.LinkQuality;
 import io.quorumlb.node.core.path.state.PathHistory;
 import io.quorumlb.node.core.report.state.Fitness;
@@ -23,6 +25,9 @@ import java.util.SortedSet;
  * unconfirmed one keeps traffic from moving here before the node has passed.
  */
 public final class PathFaults {
+    /** Keeps a weight of 1 divisible among the source addresses. */
+    private static final long WEIGHT_SCALE = 1024;
+
     private PathFaults() {}
 
     /** Returns the faults. Of several with the same kind, the first counts. */
@@ -75,13 +80,48 @@ public final class PathFaults {
                 found.stream().filter(NodeFault::confirmed).findFirst().orElse(found.getFirst());
         String reason =
                 found.size() == 1 ? first.reason() : "%s (and %d more)".formatted(first.reason(), found.size() - 1);
-        faults.add(new NodeFault(partial, first.confirmed(), reason));
+        faults.add(new NodeFault(partial, first.confirmed(), reason, share(state, table, shared, now)));
         if (!anyReached) {
             faults.add(new NodeFault(
                     new Kind(Fitness.BLOCKED, Scope.PATH, table.poolId()),
                     found.stream().allMatch(NodeFault::confirmed),
                     reason));
         }
+    }
+
+    /** Uses the configured weights, because the effective ones follow the load. Each port of a member counts alike. */
+    private static NodeFault.Share share(
+            NodeState state, PoolGeneration table, SortedSet<Integer> shared, MonotonicTime now) {
+        if (!state.cluster().supports(Feature.BLOCKED_SHARES)) {
+            return NodeFault.Share.UNKNOWN;
+        }
+        Model model = state.cluster().model();
+        long confirmed = 0;
+        long doubted = 0;
+        long total = 0;
+        for (TableMember eligible : table.eligible()) {
+            Member member = model.members().get(eligible.id());
+            if (member == null) {
+                continue;
+            }
+            // The checks stop at the first blocked source address, so only that one is confirmed.
+            int sources = Math.max(
+                    1,
+                    PathRoutes.sources(model, member, state.settings().self()).size());
+            long weight = member.weight() * WEIGHT_SCALE;
+            for (int id : PathIds.ofMember(member.id())) {
+                if (!state.paths().schedule().routine().byId().containsKey(id)) {
+                    continue;
+                }
+                total += weight;
+                PathHistory path = state.paths().histories().getOrDefault(id, PathHistory.UNCHECKED);
+                if (!shared.contains(id) && doubt(model, id, path, now).isPresent()) {
+                    doubted += weight;
+                    confirmed += path.isConfirmed() ? weight / sources : 0;
+                }
+            }
+        }
+        return total == 0 ? NodeFault.Share.UNKNOWN : NodeFault.Share.of(confirmed, doubted, total);
     }
 
     /** Returns the reason why clients may not reach a member through this node. */

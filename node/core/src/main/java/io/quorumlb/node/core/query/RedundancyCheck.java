@@ -215,6 +215,7 @@ public final class RedundancyCheck {
                                     !current.faults().containsKey(fault.getKey()) && !rank.isBetterThan(current))
                             .map(Map.Entry::getValue)
                             .findFirst())
+                    .or(() -> Optional.of(rank.reason()).filter(_ -> current.hasSmallerFaultsThan(rank)))
                     .or(() -> Optional.of("may lack copies of the connections")
                             .filter(_ -> ranking.lacksConnections(node, lost)));
             if (obstacle.isEmpty()) {

@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * Ranks the forwarders, as a pure function of one node's state. VIPs, gateways, routes, service grants, guards and the
@@ -94,7 +95,7 @@ public final class NodeRanking {
 
     /** Returns a node's rank as the holder of traffic. */
     public Rank confirmedRank(NodeId node) {
-        return confirmedRanks.computeIfAbsent(node, _ -> collect(node, NodeFault::confirmed));
+        return confirmedRanks.computeIfAbsent(node, _ -> collect(node, NodeFault::confirmed, NodeFault.Share::least));
     }
 
     /** Returns a node's rank as the holder of one VIP. */
@@ -260,17 +261,21 @@ public final class NodeRanking {
     }
 
     private Rank unverifiedRank(NodeId node) {
-        return ranks.computeIfAbsent(node, _ -> collect(node, _ -> true));
+        return ranks.computeIfAbsent(node, _ -> collect(node, _ -> true, NodeFault.Share::most));
     }
 
-    private Rank collect(NodeId node, Predicate<NodeFault> counts) {
+    private Rank collect(NodeId node, Predicate<NodeFault> counts, ToIntFunction<NodeFault.Share> bound) {
         SortedMap<Kind, String> faults = new TreeMap<>();
+        SortedMap<Kind, Integer> shares = new TreeMap<>();
         for (NodeFault fault : evidence(node).faults(this::hearsMajority, delay)) {
             if (relevant.test(fault.kind()) && counts.test(fault)) {
                 faults.putIfAbsent(fault.kind(), fault.reason());
+                if (fault.kind().scope() == Scope.PATH && fault.kind().fitness() == Fitness.PARTIAL) {
+                    shares.putIfAbsent(fault.kind(), bound.applyAsInt(fault.share()));
+                }
             }
         }
-        return new Rank(faults);
+        return new Rank(faults, shares);
     }
 
     /** Looks the VIP's kinds up, because a node may have a fault in each of thousands of pools. */
@@ -292,6 +297,8 @@ public final class NodeRanking {
         SortedMap<Kind, String> faults = new TreeMap<>();
         kinds.forEach(
                 kind -> Optional.ofNullable(rank.faults().get(kind)).ifPresent(reason -> faults.put(kind, reason)));
-        return new Rank(faults);
+        SortedMap<Kind, Integer> shares = new TreeMap<>();
+        kinds.forEach(kind -> Optional.ofNullable(rank.shares().get(kind)).ifPresent(share -> shares.put(kind, share)));
+        return new Rank(faults, shares);
     }
 }

@@ -15,14 +15,23 @@ import java.util.function.Predicate;
  * A node's faults, for all traffic or for one VIP.
  *
  * @param faults the reason of each, worst first
+ * @param shares for the faults that concern a part of a pool, the percentage of its weight
  */
-public record Rank(SortedMap<Kind, String> faults) {
+public record Rank(SortedMap<Kind, String> faults, SortedMap<Kind, Integer> shares) {
     /** A total order for choosing among nodes. Only {@link #isBetterThan} justifies a move. */
     public static final Comparator<Rank> BEST_FIRST =
-            Comparator.comparing(Rank::fitness).reversed().thenComparingInt(rank -> rank.faults.size());
+            Comparator.comparing(Rank::fitness)
+                    .reversed()
+                    .thenComparingInt(rank -> rank.faults.size())
+                    .thenComparingInt(Rank::totalShare);
 
     public Rank {
         faults = Collections.unmodifiableSortedMap(faults);
+        shares = Collections.unmodifiableSortedMap(shares);
+    }
+
+    public Rank(SortedMap<Kind, String> faults) {
+        this(faults, Collections.emptySortedMap());
     }
 
     /** Returns the fitness that the worst fault leaves. */
@@ -41,10 +50,22 @@ public record Rank(SortedMap<Kind, String> faults) {
      */
     public boolean isBetterThan(Rank other) {
         if (!hasFaultBeyond(other)) {
-            return other.hasFaultBeyond(this);
+            return other.hasFaultBeyond(this) || hasSmallerFaultsThan(other);
         }
         return other.faults.keySet().stream()
                 .anyMatch(kind -> !kind.scope().isPerPool() && kind.fitness().isWorseThan(fitness()));
+    }
+
+    /** Returns true if both nodes have the same faults, and one is smaller here while none is larger. */
+    public boolean hasSmallerFaultsThan(Rank other) {
+        return totalShare() < other.totalShare()
+                && faults.keySet().equals(other.faults.keySet())
+                && shares.entrySet().stream()
+                        .allMatch(share -> share.getValue() <= other.shares.getOrDefault(share.getKey(), 0));
+    }
+
+    private int totalShare() {
+        return shares.values().stream().mapToInt(Integer::intValue).sum();
     }
 
     /** Returns true if the other node lacks one of this node's faults. */
@@ -56,7 +77,7 @@ public record Rank(SortedMap<Kind, String> faults) {
     public Rank with(Kind kind, String reason) {
         SortedMap<Kind, String> more = new TreeMap<>(faults);
         more.putIfAbsent(kind, reason);
-        return new Rank(more);
+        return new Rank(more, shares);
     }
 
     public boolean has(Kind kind) {
@@ -67,7 +88,9 @@ public record Rank(SortedMap<Kind, String> faults) {
     public Rank without(Predicate<Kind> ignored) {
         SortedMap<Kind, String> others = new TreeMap<>(faults);
         others.keySet().removeIf(ignored);
-        return new Rank(others);
+        SortedMap<Kind, Integer> otherShares = new TreeMap<>(shares);
+        otherShares.keySet().removeIf(ignored);
+        return new Rank(others, otherShares);
     }
 
     /** Returns the rank that the node would have in service. */

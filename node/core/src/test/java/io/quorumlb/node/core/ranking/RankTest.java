@@ -9,6 +9,7 @@ import io.quorumlb.node.core.report.state.NodeFault.Kind;
 import io.quorumlb.node.core.report.state.NodeFault.Scope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -39,6 +40,20 @@ class RankTest {
     void onePoolIsNotSacrificedForAnother() {
         assertFalse(rank(SOME_OF_B).isBetterThan(rank(SOME_OF_A, ALL_OF_A)));
         assertTrue(rank(SOME_OF_A).isBetterThan(rank(SOME_OF_A, ALL_OF_A)));
+    }
+
+    private static Rank banned(int percentOfA, int percentOfB) {
+        var a = new Kind(Fitness.PARTIAL, Scope.PATH, 1);
+        var b = new Kind(Fitness.PARTIAL, Scope.PATH, 2);
+        return new Rank(rank(a, b).faults(), new TreeMap<>(Map.of(a, percentOfA, b, percentOfB)));
+    }
+
+    @Test
+    void smallerBanWinsUnlessAnotherPoolLoses() {
+        assertTrue(banned(25, 50).isBetterThan(banned(75, 50)));
+        assertTrue(Rank.BEST_FIRST.compare(banned(25, 50), banned(75, 50)) < 0);
+        assertFalse(banned(25, 50).isBetterThan(banned(25, 50)));
+        assertFalse(banned(25, 60).isBetterThan(banned(75, 50)));
     }
 
     @Test

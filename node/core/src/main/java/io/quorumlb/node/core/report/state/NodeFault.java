@@ -11,8 +11,28 @@ import java.util.Comparator;
  * times, and this margin keeps that from moving anything.
  *
  * @param reason a predicate for the node's name, for example {@code is in maintenance}
+ * @param share its size, if it concerns a part of a pool
  */
-public record NodeFault(Kind kind, boolean confirmed, String reason) {
+public record NodeFault(Kind kind, boolean confirmed, String reason, Share share) {
+    public NodeFault(Kind kind, boolean confirmed, String reason) {
+        this(kind, confirmed, reason, Share.UNKNOWN);
+    }
+
+    /**
+     * The percentage of a pool's weight that a node misses.
+     *
+     * @param least the confirmed part, which counts for a holder of traffic
+     * @param most includes every doubt, and counts for a target
+     */
+    public record Share(int least, int most) {
+        public static final Share UNKNOWN = new Share(0, 100);
+
+        /** Rounds outwards. */
+        public static Share of(long least, long most, long total) {
+            return new Share((int) (100 * least / total), (int) Math.ceilDiv(100 * most, total));
+        }
+    }
+
     /** The traffic that a fault affects. */
     public enum Scope {
         NODE,
