@@ -7,6 +7,7 @@ import static io.quorumlb.node.core.OwnedVipCluster.MEMBER;
 import static io.quorumlb.node.core.OwnedVipCluster.OF_N1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
@@ -17,10 +18,12 @@ import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.consensus.ownership.VipOwner;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
@@ -39,9 +42,15 @@ import io.quorumlb.ovs.packet.PathCheck;
 import io.quorumlb.ovs.packet.PathCheck.Outcome;
 import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -502,6 +511,47 @@ class PathChecksTest {
         ban(N1, outcome, MEMBER, SECOND);
         serve(10, 1, 1);
         cluster.awaitMovedFrom(OF_N1, N1, BOUND.minusSeconds(1));
+    }
+
+    /** Gives each node a second source address in the members' segment, from 10.20.0.201 on. */
+    private void addSourceAddresses() {
+        Segment segment = sim.log.state().model().segment("p2").orElseThrow();
+        Segment.Network network = segment.networks().getFirst();
+        SortedMap<NodeId, SortedSet<IpAddress>> sources = new TreeMap<>();
+        for (NodeId node : List.of(N1, N2, N3)) {
+            sources.put(node, new TreeSet<>(List.of(IpAddress.parse("10.20.0." + (201 + sources.size())))));
+        }
+        sim.log.operator(new Command.SetSegmentGateways(segment.withNetworks(
+                List.of(new Segment.Network(network.prefix(), network.gateways(), network.router(), sources)))));
+        sim.run(BOUND);
+        sim.forget();
+    }
+
+    @Test
+    void synAcksForOneSourceAddressHideNoBanOfAnother() {
+        addSourceAddresses();
+        serve(10, 10, 65);
+        assertEquals(List.of(), checks(N1));
+
+        reject(N1, check -> check.source().equals(IpAddress.parse("10.20.0.201")));
+        serve(10, 5, 15);
+        assertNotEquals(N1, cluster.owner(OF_N1).node());
+    }
+
+    @Test
+    void rateLimitOfSeveralSourceAddressesMovesTheVipOnce() {
+        addSourceAddresses();
+        Set<VipOwner> owners = new HashSet<>();
+        for (int second = 0; second < 120; second++) {
+            VipOwner owner = cluster.owner(OF_N1);
+            owners.add(owner);
+            sim.nodes().forEach(node -> ban(node.self, Outcome.TIMED_OUT));
+            ban(owner.node(), Outcome.TIMED_OUT, MEMBER, SECOND);
+            count(owner.node(), FlowCounterKey.Opened.class, 15);
+            count(owner.node(), FlowCounterKey.Accepted.class, 8);
+            sim.run(Duration.ofSeconds(1));
+        }
+        assertEquals(2, owners.size(), owners::toString);
     }
 
     @Test

@@ -54,14 +54,16 @@ public final class ClientHandshakes {
                 PathResults.store(step, id, history(step, id).withAwaited(Optional.empty()));
                 return;
             }
-            int sources =
-                    PathRoutes.sources(model, member, step.settings().self()).size();
+            // A rate limit looks like the ban of some addresses. After one move for it, any SYN-ACK stands for all.
+            int sources = history(step, id).mayFollowClients(step.now)
+                    ? 1
+                    : PathRoutes.sources(model, member, step.settings().self()).size();
             evaluate(step, id, handshakes, sources, longInterval);
         });
     }
 
     /**
-     * Returns true if the member has lately accepted a client from the node's only source address. The age counts up to the
+     * Returns true if the member has lately accepted a client, and that has counted as a pass. The age counts up to the
      * last flow dump, because a later SYN-ACK cannot be known yet.
      */
     static boolean succeed(StepContext step, int pathId) {

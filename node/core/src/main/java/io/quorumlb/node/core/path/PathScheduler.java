@@ -22,6 +22,7 @@ import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -137,6 +138,8 @@ public final class PathScheduler {
             if (count > before.watchers()) {
                 path = path.withPasses(0);
                 suspect(step, id, step.now);
+            } else if (count < before.watchers()) {
+                path = path.withPeerRecoveredAt(Optional.of(step.now));
             }
             if (path.blocked().isPresent() && PeerReports.hasPassed(peers, id) && !path.isConfirmed()) {
                 suspect(step, id, path.failure().orElseThrow().since());

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param roundTrip the time that the last response has taken
  * @param clientAcceptedAt the time of the last flow dump in which a client's SYN-ACK counted as a pass; empty once clients
  *     have gone unanswered since
+ * @param peerRecoveredAt the last time at which a peer has stopped reporting the path as blocked
  * @param awaited the clients' handshakes of which some lack a SYN-ACK so far
  */
 @RecordBuilder
@@ -37,6 +38,7 @@ public record PathHistory(
         Optional<MonotonicTime> sizeCheckedAt,
         Optional<Duration> roundTrip,
         Optional<MonotonicTime> clientAcceptedAt,
+        Optional<MonotonicTime> peerRecoveredAt,
         Optional<Handshakes> awaited)
         implements PathHistoryBuilder.With {
     public static final PathHistory UNCHECKED = new PathHistory(
@@ -48,6 +50,7 @@ public record PathHistory(
             Optional.empty(),
             Optional.empty(),
             0,
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -70,6 +73,7 @@ public record PathHistory(
 
     private static final int LOSSY_TIMEOUTS_MIN = 24;
     private static final Duration LOSSY_FOR = Duration.ofMinutes(10);
+    private static final Duration FOLLOWS_FOR = Duration.ofMinutes(10);
     private static final int CONTRADICTIONS_MIN = 2;
 
     private static final int TIMEOUT_PER_ROUND_TRIP = 3;
@@ -129,6 +133,14 @@ public record PathHistory(
         return failure.filter(Failure::isConfirmed).isPresent();
     }
 
+    /** Returns true if a peer's failure has ended lately, as that of a rate limit does when the clients move on. */
+    public boolean mayFollowClients(MonotonicTime now) {
+        return !isConfirmed()
+                && peerRecoveredAt
+                        .filter(at -> !now.reached(at.plus(FOLLOWS_FOR)))
+                        .isPresent();
+    }
+
     /**
      * Returns the timeout of the next check. It follows the last round trip, so that a nearby member's ban is found soon. The
      * second check of a run has the full time, so that a member which has become slow ends the run.
@@ -163,6 +175,7 @@ public record PathHistory(
                 sizeCheckedAt,
                 roundTrip,
                 clientAcceptedAt,
+                peerRecoveredAt,
                 awaited);
     }
 
