@@ -18,8 +18,8 @@ import java.util.TreeMap;
 public record NatStatus(
         long unprotected, Optional<Unknown> unknown, SortedMap<String, Peer> peers, EntryCounts counts, Totals totals) {
     /** The state of a node that is known to have no connection and no peer. */
-    public static final NatStatus NONE =
-            new NatStatus(0, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, new Totals(0, 0, 0, 0, 0, 0, new TreeMap<>()));
+    public static final NatStatus NONE = new NatStatus(
+            0, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, new Totals(0, 0, 0, 0, 0, 0, new TreeMap<>()));
 
     /** The reasons why a controller does not know all of its connections. */
     public enum Unknown {
@@ -60,7 +60,14 @@ public record NatStatus(
      * @param logLost the records that it has lost
      * @param retries by member ID; a member without a retried handshake is missing
      */
-    public record Totals(long sent, long received, long resynchronisations, long resets, long logged, long logLost, SortedMap<Integer, RetryCounts> retries) {
+    public record Totals(
+            long sent,
+            long received,
+            long resynchronisations,
+            long resets,
+            long logged,
+            long logLost,
+            SortedMap<Integer, RetryCounts> retries) {
         public Totals {
             retries = Collections.unmodifiableSortedMap(new TreeMap<>(retries));
         }

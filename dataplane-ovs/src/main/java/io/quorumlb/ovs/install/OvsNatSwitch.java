@@ -48,7 +48,12 @@ final class OvsNatSwitch implements NatSwitch {
     private final AtomicLong listings = new AtomicLong();
     private volatile Runnable onPacket = () -> {};
 
-    OvsNatSwitch(OvsBridge bridge, OvsConnectionTable.Requests requests, Consumer<List<? extends PacketInResponse>> unconfirmed, Meters meters, ClientTable clients) {
+    OvsNatSwitch(
+            OvsBridge bridge,
+            OvsConnectionTable.Requests requests,
+            Consumer<List<? extends PacketInResponse>> unconfirmed,
+            Meters meters,
+            ClientTable clients) {
         this.bridge = bridge;
         this.requests = requests;
         this.unconfirmed = unconfirmed;

@@ -1,9 +1,9 @@
 package io.quorumlb.ovs.openflow;
 
-import java.nio.ByteBuffer;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
+import java.nio.ByteBuffer;
 
 /** A frame that a flow has sent to the controller. */
 public final class IncomingFrame {

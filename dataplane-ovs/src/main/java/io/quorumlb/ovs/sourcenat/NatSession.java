@@ -1,7 +1,5 @@
 package io.quorumlb.ovs.sourcenat;
 
-import io.quorumlb.ovs.pipeline.sourcenat.RetryFlows;
-import io.quorumlb.ovs.sourcenat.retry.HandshakeRetries;
 import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.hash.Tuple;
@@ -9,6 +7,7 @@ import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
+import io.quorumlb.ovs.pipeline.sourcenat.RetryFlows;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows;
 import io.quorumlb.ovs.sourcenat.affinity.ActivityScan;
 import io.quorumlb.ovs.sourcenat.affinity.ClientRecorder;
@@ -33,6 +32,7 @@ import io.quorumlb.ovs.sourcenat.reset.RejectedAcks;
 import io.quorumlb.ovs.sourcenat.reset.ResetScan;
 import io.quorumlb.ovs.sourcenat.reset.Resets;
 import io.quorumlb.ovs.sourcenat.reset.UnknownPackets;
+import io.quorumlb.ovs.sourcenat.retry.HandshakeRetries;
 import io.quorumlb.ovs.sourcenat.table.ClientSide;
 import io.quorumlb.ovs.sourcenat.table.NatConnection;
 import io.quorumlb.ovs.sourcenat.table.NatTable;

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.kernel;
 
-import io.quorumlb.ovs.pipeline.sourcenat.RetryPacketsTest;
 import io.quorumlb.ovs.install.KernelSlotMarksTest;
 import io.quorumlb.ovs.install.LeaseGateTest;
 import io.quorumlb.ovs.neighbour.AnnouncementPacketsTest;
@@ -28,6 +27,7 @@ import io.quorumlb.ovs.pipeline.sourcenat.PortReusePacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.ProbedHostsPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.RandomHostsPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.RandomSocketsPacketsTest;
+import io.quorumlb.ovs.pipeline.sourcenat.RetryPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatFailoverPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatPathPacketsTest;

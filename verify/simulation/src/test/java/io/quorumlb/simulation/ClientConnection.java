@@ -382,11 +382,11 @@ final class ClientConnection {
     /** Sends a packet from any member's socket, without an effect on either end. Returns true if it reaches the client. */
     boolean respondFrom(Socket from, int flags) {
         return new SimRoutes(world)
-                .neighbour(world.topology.segmentOf(from.host), from.peer)
-                .filter(node -> world.reaches(node, from.host))
-                .stream()
-                .flatMap(node -> world.lan.carry(node, fromMember(node, from, flags), _ -> {}).stream())
-                .anyMatch(verdict -> verdict instanceof Verdict.Sent sent && reachesClient(sent.first()));
+                        .neighbour(world.topology.segmentOf(from.host), from.peer)
+                        .filter(node -> world.reaches(node, from.host))
+                        .stream()
+                        .flatMap(node -> world.lan.carry(node, fromMember(node, from, flags), _ -> {}).stream())
+                        .anyMatch(verdict -> verdict instanceof Verdict.Sent sent && reachesClient(sent.first()));
     }
 
     /** Sends a packet of the client through a node. A SYN or the first datagram creates the member's socket. */

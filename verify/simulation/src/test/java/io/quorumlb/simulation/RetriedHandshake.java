@@ -154,8 +154,12 @@ final class RetriedHandshake {
     private void requireAttempts(SortedSet<Integer> failed, int limit, String outcome) {
         ClusterState state = world.latest();
         Pool pool = connection.pool(state);
-        int members = state.generation(pool.id()).map(table -> table.eligible().size()).orElse(0);
-        if (isCovered() && mayRetry(state, pool) && failed.size() < Math.min(limit, Math.min(3, members))) {
+        int members = state.generation(pool.id())
+                .map(table -> table.eligible().size())
+                .orElse(0);
+        if (isCovered()
+                && mayRetry(state, pool)
+                && failed.size() < Math.min(limit, Math.min(pool.connectAttempts(), members))) {
             throw new InvariantViolation(
                     Invariant.HANDSHAKES_TRY_OTHER_MEMBERS,
                     "%s %s at %d ms, although only hosts %s of %d have failed; last packets: %s"

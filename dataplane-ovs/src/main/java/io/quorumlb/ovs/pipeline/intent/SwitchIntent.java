@@ -478,30 +478,81 @@ public record SwitchIntent(
         /** Returns this pool with another forwarding mode. */
         public ServedPool with(Forwarding other) {
             return new ServedPool(
-                    id, generation, digest, table, members, failOpen, status, other, tracking, singlePrimary, connectAttempts);
+                    id,
+                    generation,
+                    digest,
+                    table,
+                    members,
+                    failOpen,
+                    status,
+                    other,
+                    tracking,
+                    singlePrimary,
+                    connectAttempts);
         }
 
         /** Returns this pool with other members. */
         public ServedPool with(List<ServedMember> others) {
             return new ServedPool(
-                    id, generation, digest, table, others, failOpen, status, forwarding, tracking, singlePrimary, connectAttempts);
+                    id,
+                    generation,
+                    digest,
+                    table,
+                    others,
+                    failOpen,
+                    status,
+                    forwarding,
+                    tracking,
+                    singlePrimary,
+                    connectAttempts);
         }
 
         /** Returns this pool with another state in the connection table. */
         public ServedPool with(PoolTracking other) {
             return new ServedPool(
-                    id, generation, digest, table, members, failOpen, status, forwarding, other, singlePrimary, connectAttempts);
+                    id,
+                    generation,
+                    digest,
+                    table,
+                    members,
+                    failOpen,
+                    status,
+                    forwarding,
+                    other,
+                    singlePrimary,
+                    connectAttempts);
         }
 
         /** Returns this pool as a single-primary pool. */
         public ServedPool asSinglePrimary() {
-            return new ServedPool(id, generation, digest, table, members, failOpen, status, forwarding, tracking, true, connectAttempts);
+            return new ServedPool(
+                    id,
+                    generation,
+                    digest,
+                    table,
+                    members,
+                    failOpen,
+                    status,
+                    forwarding,
+                    tracking,
+                    true,
+                    connectAttempts);
         }
 
         /** Returns this pool with another number of attempts. */
         public ServedPool withConnectAttempts(int other) {
             return new ServedPool(
-                    id, generation, digest, table, members, failOpen, status, forwarding, tracking, singlePrimary, other);
+                    id,
+                    generation,
+                    digest,
+                    table,
+                    members,
+                    failOpen,
+                    status,
+                    forwarding,
+                    tracking,
+                    singlePrimary,
+                    other);
         }
     }
 

@@ -1,16 +1,16 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
-import static io.quorumlb.ovs.pipeline.layout.PipelineTable.HANDSHAKE;
-import static io.quorumlb.ovs.pipeline.layout.PipelineTable.RETRY_LEASE;
-import static io.quorumlb.ovs.pipeline.layout.PipelineTable.RETRY_MEMBER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CLIENT_REPLY;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.CONNECTION;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.HANDSHAKE;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.KNOWN_MEMBER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.PORT_CHECK;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.PORT_REUSE;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.RELAY_COUNT;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.REPLY_UPKEEP;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.REPORT;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.RETRY_LEASE;
+import static io.quorumlb.ovs.pipeline.layout.PipelineTable.RETRY_MEMBER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.SENDER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.SOURCE;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.TRANSLATED;

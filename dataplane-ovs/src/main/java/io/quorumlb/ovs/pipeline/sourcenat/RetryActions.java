@@ -4,7 +4,6 @@ import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.Registers.OUT_PORT;
 import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
 
-import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -81,15 +80,16 @@ public record RetryActions(SwitchIntent intent) {
                         Action.SetField.wide(
                                 Field.CT_LABEL,
                                 labelHigh | unanswered,
-                                (long) route.bucket() << ClientSideLayout.LABEL_STAMP | Integer.toUnsignedLong(ingress)))
+                                (long) route.bucket() << ClientSideLayout.LABEL_STAMP
+                                        | Integer.toUnsignedLong(ingress)))
                 .with(Nat.destination(route.asked().destination(), route.asked().destinationPort()));
         return address(request).then(commit).actions();
     }
 
     /** Passes a trial's SYN-ACK through the client-side entry that {@link #open} has created. */
     public List<Action> accept() {
-        return List.of(new Action.Conntrack(intent.zones().clientSide(), PipelineTable.CLIENT_REPLY.id())
-                .with(Nat.EXISTING));
+        return List.of(
+                new Action.Conntrack(intent.zones().clientSide(), PipelineTable.CLIENT_REPLY.id()).with(Nat.EXISTING));
     }
 
     /** Passes on a {@linkplain RetryFlows#WITHHELD withheld} response, through an OpenFlow port. */

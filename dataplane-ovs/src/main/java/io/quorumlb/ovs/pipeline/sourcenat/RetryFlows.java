@@ -1,20 +1,19 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
-import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_HIGH_PARKED;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
-import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_HIGH_CONTESTED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_HIGH_PARKED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.RESET;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows.COOKIE;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.inState;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatState.marked;
 
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.maglev.HashFields;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
@@ -123,7 +122,11 @@ public final class RetryFlows {
             retries.addTrialResponses(family);
         }
         flows.add(RetryMemberPriority.OTHER, Match.of(), COOKIE);
-        flows.add(HandshakePriority.REFUSAL, Match.of().with(RETRIED, 1), WITHHELD, withhold().apply());
+        flows.add(
+                HandshakePriority.REFUSAL,
+                Match.of().with(RETRIED, 1),
+                WITHHELD,
+                withhold().apply());
         flows.add(
                 HandshakePriority.RESET,
                 Match.of(),
@@ -167,7 +170,10 @@ public final class RetryFlows {
                         SourceNatState.commit(intent.zones().clientSide(), contest),
                         toMember));
         flows.add(
-                HandshakePriority.ABANDONED_SYN, parked, COOKIE, Instruction.ApplyActions.of(Stage.NONE.set(), toMember));
+                HandshakePriority.ABANDONED_SYN,
+                parked,
+                COOKIE,
+                Instruction.ApplyActions.of(Stage.NONE.set(), toMember));
         flows.add(HandshakePriority.SYN, syn, COOKIE, Instruction.ApplyActions.of(toMember));
     }
 
@@ -219,8 +225,7 @@ public final class RetryFlows {
         }
         flows.add(
                 ReplyUpkeepPriority.CONTESTED,
-                marked(TcpFlags.synAck(family), 0, 0)
-                        .with(labelled(LABEL_HIGH_CONTESTED)),
+                marked(TcpFlags.synAck(family), 0, 0).with(labelled(LABEL_HIGH_CONTESTED)),
                 WITHHELD,
                 actions.then(withhold().actions()).apply());
     }

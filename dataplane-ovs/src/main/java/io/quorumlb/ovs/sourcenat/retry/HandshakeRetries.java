@@ -1,11 +1,11 @@
 package io.quorumlb.ovs.sourcenat.retry;
 
-import io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.packet.TcpHeader;
+import io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout;
 import io.quorumlb.ovs.pipeline.sourcenat.RetryActions.Route;
 import io.quorumlb.ovs.pipeline.sourcenat.RetryFlows;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
@@ -96,7 +96,8 @@ public final class HandshakeRetries {
             }
             return;
         }
-        MemberResponse response = MemberResponse.of(packet, context.scope().rules().intent().datapath())
+        MemberResponse response = MemberResponse.of(
+                        packet, context.scope().rules().intent().datapath())
                 .orElse(null);
         if (packet.cookie() == RetryFlows.TRIAL_RESPONSE) {
             if (response != null) {
@@ -137,7 +138,8 @@ public final class HandshakeRetries {
     private void onRepeatedSyn(ReportedPacket syn) throws DatapathException {
         ClientSide client = syn.clientSide(syn.tuple(), 0);
         Handshake handshake = findOpen(client.request());
-        if (handshake != null && (!isRepetition(handshake, syn) || handshake.first().route.member() != client.member())) {
+        if (handshake != null
+                && (!isRepetition(handshake, syn) || handshake.first().route.member() != client.member())) {
             finish(handshake);
             handshake = null;
         }
@@ -199,7 +201,8 @@ public final class HandshakeRetries {
         Tuple request = refusal.asked();
         Optional<Handshake> handshake = context.table().isAnswered(request)
                 ? Optional.empty()
-                : known.or(() -> order.taken(request, member).flatMap(route -> start(request, refusal.sequence(), route)));
+                : known.or(
+                        () -> order.taken(request, member).flatMap(route -> start(request, refusal.sequence(), route)));
         if (handshake.isEmpty()) {
             packets.passOn(refusal.packet());
             return;
@@ -301,7 +304,11 @@ public final class HandshakeRetries {
             finish(handshake);
             return;
         }
-        packets.open(handshake.request, syn, trial.route, Objects.requireNonNull(trial.response).packet());
+        packets.open(
+                handshake.request,
+                syn,
+                trial.route,
+                Objects.requireNonNull(trial.response).packet());
         decide(handshake, Optional.of(trial));
     }
 

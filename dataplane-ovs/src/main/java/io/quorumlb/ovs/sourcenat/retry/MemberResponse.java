@@ -32,8 +32,8 @@ record MemberResponse(IncomingFrame packet, Tuple asked, boolean accepted, int s
         byte[] frame = repaired(packet, datapath);
         return IcmpError.parse(frame)
                 .filter(error -> error.protocol() == Tuple.TCP)
-                .map(error ->
-                        new Tuple(error.sender(), error.receiver(), Tuple.TCP, error.senderPort(), error.receiverPort()))
+                .map(error -> new Tuple(
+                        error.sender(), error.receiver(), Tuple.TCP, error.senderPort(), error.receiverPort()))
                 .flatMap(asked -> PathResponse.parse(frame)
                         .filter(response -> response.outcome() == PathCheck.Outcome.REJECTED)
                         .map(response -> new MemberResponse(packet, asked, false, response.sequence())));

@@ -42,7 +42,8 @@ final class RetryOrder {
         intent = scope.rules().intent();
         // A node that is filling its table could give a trial the port of a connection that is not restored yet.
         inUse = intent.replication().filter(Replication::filling).isEmpty()
-                && scope.listeners().stream().anyMatch(listener -> poolOf(listener).isPresent());
+                && scope.listeners().stream()
+                        .anyMatch(listener -> poolOf(listener).isPresent());
     }
 
     /** Returns true if any listener retries its handshakes. */
@@ -63,7 +64,11 @@ final class RetryOrder {
         long wanted = Math.min(untried, choice.pool().connectAttempts() - tried.size());
         int slots = choice.table().slots();
         int first = SlotFormula.slot(
-                intent.slotFunctionOf(listener), listener.hash(), request, choice.pool().id(), slots);
+                intent.slotFunctionOf(listener),
+                listener.hash(),
+                request,
+                choice.pool().id(),
+                slots);
         List<Route> routes = new ArrayList<>();
         for (int slot = first; routes.size() < wanted; slot = (slot + 1) % slots) {
             ServedMember member = choice.owners().get(choice.table().owner(slot));
@@ -86,7 +91,10 @@ final class RetryOrder {
     boolean isKept(Tuple request, Route route) {
         return scope.listener(request)
                 .filter(listener -> scope.keeps(
-                        listener, route.member(), route.asked().destination(), route.asked().destinationPort()))
+                        listener,
+                        route.member(),
+                        route.asked().destination(),
+                        route.asked().destinationPort()))
                 .isPresent();
     }
 

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
-import io.quorumlb.ovs.testbed.PrivateSwitch;
 import static io.quorumlb.ovs.testbed.FlatFixture.FAR_MEMBER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -21,6 +20,7 @@ import io.quorumlb.ovs.sourcenat.log.RotatedFile;
 import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;
+import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.Await;
 import io.quorumlb.testing.OvsTools;
 import java.io.IOException;
@@ -106,7 +106,11 @@ public class RetryPacketsTest extends ThreeNodeFixture {
         while (true) {
             var request = new Tuple(FlatFixture.farClient(family), vip(), Tuple.TCP, nextPort++, vipPort);
             int slot = SlotFormula.slot(
-                    SlotFunction.MULTIPATH, HashFields.FIVE_TUPLE, request, POOL, pool.table().slots());
+                    SlotFunction.MULTIPATH,
+                    HashFields.FIVE_TUPLE,
+                    request,
+                    POOL,
+                    pool.table().slots());
             if (pool.table().owner(slot) == 10 * POOL + member) {
                 return request.sourcePort();
             }
@@ -135,15 +139,15 @@ public class RetryPacketsTest extends ThreeNodeFixture {
     private static int completed() {
         return net.members().stream()
                 .map(member -> member.namespace().run("nstat", "-asz", "TcpPassiveOpens"))
-                .mapToInt(output -> Integer.parseInt(output.lines().toList().getLast().split(" +", -1)[1]))
+                .mapToInt(output ->
+                        Integer.parseInt(output.lines().toList().getLast().split(" +", -1)[1]))
                 .sum();
     }
 
     private static void awaitNoHandshake() {
         for (FlatHost member : net.members()) {
-            Conditions.await(() -> member.namespace()
-                    .run("ss", "-Htn", "state", "syn-recv")
-                    .isBlank());
+            Conditions.await(() ->
+                    member.namespace().run("ss", "-Htn", "state", "syn-recv").isBlank());
         }
     }
 
@@ -196,7 +200,8 @@ public class RetryPacketsTest extends ThreeNodeFixture {
 
         assertEquals(FlatHost.REFUSED, attemptTrying(pool, 1));
 
-        assertEquals(1, Stream.of(2, FAR_MEMBER).filter(member -> hits(member) > 0).count());
+        assertEquals(
+                1, Stream.of(2, FAR_MEMBER).filter(member -> hits(member) > 0).count());
         Conditions.await(() -> counts(1).failed() == 1, () -> counts(1).toString());
     }
 

@@ -30,7 +30,6 @@ import io.quorumlb.node.core.path.ClientHandshakes;
 import io.quorumlb.node.core.path.EchoRounds;
 import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.node.core.path.PathResults;
-import io.quorumlb.node.core.path.PathScheduler;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.raft.CommittedStateCheck;
 import io.quorumlb.node.core.raft.RaftLogFollower;

@@ -7,8 +7,11 @@ import io.quorumlb.node.core.report.state.NodeFault;
 import org.junit.jupiter.api.Test;
 
 class FaultCodecTest {
-    private static final NodeFault FAULT =
-            new NodeFault(new NodeFault.Kind(Fitness.BLOCKED, NodeFault.Scope.POOL, 7), true, "cannot reach be1", new NodeFault.Share(25, 50));
+    private static final NodeFault FAULT = new NodeFault(
+            new NodeFault.Kind(Fitness.BLOCKED, NodeFault.Scope.POOL, 7),
+            true,
+            "cannot reach be1",
+            new NodeFault.Share(25, 50));
 
     @Test
     void faultSurvivesARoundTrip() {

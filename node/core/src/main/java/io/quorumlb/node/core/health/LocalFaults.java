@@ -123,7 +123,9 @@ final class LocalFaults {
         found.putIfAbsent(
                 fault.kind(),
                 new FaultTimer(
-                        found.size() < REASONS_MAX ? fault : new NodeFault(fault.kind(), fault.confirmed(), MANY, fault.share()),
+                        found.size() < REASONS_MAX
+                                ? fault
+                                : new NodeFault(fault.kind(), fault.confirmed(), MANY, fault.share()),
                         Optional.of(since(fault.kind()).orElse(step.now)),
                         Optional.of(step.now)));
     }

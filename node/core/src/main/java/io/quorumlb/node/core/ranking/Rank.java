@@ -19,11 +19,10 @@ import java.util.function.Predicate;
  */
 public record Rank(SortedMap<Kind, String> faults, SortedMap<Kind, Integer> shares) {
     /** A total order for choosing among nodes. Only {@link #isBetterThan} justifies a move. */
-    public static final Comparator<Rank> BEST_FIRST =
-            Comparator.comparing(Rank::fitness)
-                    .reversed()
-                    .thenComparingInt(rank -> rank.faults.size())
-                    .thenComparingInt(Rank::totalShare);
+    public static final Comparator<Rank> BEST_FIRST = Comparator.comparing(Rank::fitness)
+            .reversed()
+            .thenComparingInt(rank -> rank.faults.size())
+            .thenComparingInt(Rank::totalShare);
 
     public Rank {
         faults = Collections.unmodifiableSortedMap(faults);
