@@ -54,6 +54,8 @@ enum PlantedBug {
     NEVER_SWEEPS,
     /** A switch does not pass unknown packets of source NAT on to its peers. */
     NEVER_RELAYS,
+    /** A controller tries no other member for a refused handshake. */
+    NEVER_RETRIES,
     /** A controller resets an unknown source NAT connection although a peer has it. */
     RESETS_WITHOUT_QUERY,
     /** A controller does not repeat the source NAT copies of a failed call. */

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.sourcenat.retry;
 
+import io.quorumlb.net.RoundTrip;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.pipeline.sourcenat.RetryActions.Route;
@@ -56,6 +57,9 @@ final class Handshake {
     /** True once the handshake is decided or abandoned. It then stays only to reset late members. */
     boolean finished;
 
+    /** True if the client has got a refusal. */
+    boolean refused;
+
     /** The attempt that has got the connection. */
     @Nullable
     Attempt winner;
@@ -87,11 +91,17 @@ final class Handshake {
         return trials().stream().filter(Attempt::isAccepted).findFirst();
     }
 
-    /** Returns the first member's refusal, if every member so far has refused. Only that one is addressed to the client. */
-    Optional<IncomingFrame> commonRefusal() {
+    /** Returns the first member's refusal. Only that one is addressed to the client. */
+    Optional<IncomingFrame> refusal() {
         return Optional.ofNullable(first().response)
-                .filter(_ -> attempts.stream().allMatch(Attempt::isRefused))
+                .filter(response -> !response.accepted())
                 .map(MemberResponse::packet);
+    }
+
+    /** Returns true if each attempt is refused, or has been silent for longer than any round trip. */
+    boolean isHopeless(long now) {
+        return attempts.stream()
+                .allMatch(attempt -> attempt.isRefused() || now - attempt.startedAt >= RoundTrip.MAX.toNanos());
     }
 
     /** Returns true if a trial has got the connection. */

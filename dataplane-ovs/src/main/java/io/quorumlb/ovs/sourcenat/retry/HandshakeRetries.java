@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.sourcenat.retry;
 
+import io.quorumlb.net.RoundTrip;
 import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
@@ -181,6 +182,12 @@ public final class HandshakeRetries {
             onLateResponse(known.first(), response);
             return;
         }
+        if (known != null && known.refused && known.sequence == response.sequence() && !response.accepted()) {
+            // Windows repeats a refused SYN several times, and waits for a response to the last.
+            packets.passOn(response.packet());
+            expireIn(known, LATE_RESPONSE_MAX);
+            return;
+        }
         Handshake handshake = findOpen(response.asked());
         if (handshake != null && !ofFirst) {
             finish(handshake);
@@ -216,8 +223,7 @@ public final class HandshakeRetries {
         if (handshake.syn == null
                 && order.remaining(handshake.request, handshake.triedMembers()).stream()
                         .allMatch(route -> recent.isRefusing(route, now))) {
-            packets.passOn(refusal.packet());
-            decide(handshake, Optional.empty());
+            refuse(handshake);
         } else if (now - queuedSince > CURRENT_FOR) {
             // The client's next SYN may have opened another entry. If not, that SYN causes another refusal.
             finish(handshake);
@@ -285,13 +291,21 @@ public final class HandshakeRetries {
             packets.sendTrial(syn, route);
             handshake.nextTrialAt = now + NEXT_TRIAL + recent.patience(route, now);
             schedule(handshake, handshake.nextTrialAt);
+            schedule(handshake, now + RoundTrip.MAX.toNanos());
             return;
         }
-        handshake.commonRefusal().ifPresent(refusal -> {
+        if (handshake.refusal().isPresent() && handshake.isHopeless(now)) {
             packets.deleteClientSide(handshake.request);
+            refuse(handshake);
+        }
+    }
+
+    private void refuse(Handshake handshake) {
+        handshake.refusal().ifPresent(refusal -> {
             packets.passOn(refusal);
-            decide(handshake, Optional.empty());
+            handshake.refused = true;
         });
+        decide(handshake, Optional.empty());
     }
 
     private void move(Handshake handshake, ReportedPacket syn, Attempt trial) throws DatapathException {
@@ -379,9 +393,11 @@ public final class HandshakeRetries {
         if (handshake.finished && expired) {
             byRequest.remove(handshake.request, handshake);
             handshake.attempts.forEach(attempt -> byRoute.remove(attempt.route.asked(), attempt));
+        } else if (expired && context.table().isAnswered(handshake.request)) {
+            decide(handshake, Optional.of(handshake.first()));
         } else if (expired) {
-            boolean answered = context.table().isAnswered(handshake.request);
-            decide(handshake, Optional.of(handshake.first()).filter(_ -> answered));
+            // A client that has backed off this far is served sooner by a new connection.
+            refuse(handshake);
         } else if (!handshake.finished) {
             advance(handshake);
         }

@@ -238,6 +238,29 @@ public class RetryPacketsTest extends ThreeNodeFixture {
     }
 
     @Test
+    void silentTrialsDoNotWithholdARefusalForGood() throws DatapathException {
+        start(all());
+        inject(Fault.RESET, 1);
+        inject(Fault.SILENCE, 2, FAR_MEMBER);
+
+        assertEquals(FlatHost.REFUSED, attemptTrying(all(), 1));
+    }
+
+    @Test
+    void clientThatSendsNoFurtherSynGetsTheRefusal() throws DatapathException {
+        start(all());
+        inject(Fault.RESET, 1);
+        String once = "table inet test { chain output { type filter hook output priority 0;"
+                + " tcp flags syn limit rate over 1/hour burst 1 packets drop; }; }";
+        net.farClient().namespace().run("nft", once);
+        try {
+            assertEquals(FlatHost.REFUSED, attemptTrying(all(), 1));
+        } finally {
+            net.farClient().namespace().run("nft", "flush ruleset");
+        }
+    }
+
+    @Test
     void drainedMemberIsNeverTried() throws DatapathException {
         ServedPool pool = pool(1).with(all().members()).withConnectAttempts(3);
         start(pool);
