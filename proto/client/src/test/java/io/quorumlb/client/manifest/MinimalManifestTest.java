@@ -216,9 +216,16 @@ class MinimalManifestTest {
             Listener.Builder listener = export.getListenersCount() == 0
                     ? Listener.newBuilder().setPort(8080)
                     : export.getListeners(choices.nextInt(export.getListenersCount())).toBuilder();
+            // A pool without members accepts the other family if all its listeners are in port pools; a rebuild does
+            // not.
+            boolean ipv6 = export.getListenersList().stream()
+                    .filter(other -> other.getPool().equals(pool.getName()))
+                    .map(other -> other.getVip().contains(":"))
+                    .findFirst()
+                    .orElse(choices.nextInt(4) == 0);
             listener.setName(pool.getName())
                     .setPool(pool.getName())
-                    .setVip((choices.nextInt(4) == 0 ? "2001:db8:1::" : "203.0.113.") + choices.nextInt(10, 99))
+                    .setVip((ipv6 ? "2001:db8:1::" : "203.0.113.") + choices.nextInt(10, 99))
                     .clearLoadBalancer()
                     .clearLabels()
                     .putAllLabels(pool.getLabelsMap());
