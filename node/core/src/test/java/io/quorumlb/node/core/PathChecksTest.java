@@ -401,6 +401,7 @@ class PathChecksTest {
 
     @Test
     void stoppedServerOfAPoolWithoutProbesKeepsItsTraffic() {
+        sim.nodes().forEach(node -> cluster.resolveMembers(node.self));
         sim.log.operator(new Command.UpdatePool(
                 "app",
                 PoolFields.MONITOR.to(TestObjects.monitor(

@@ -118,9 +118,11 @@ public final class ClientHandshakes {
             return path;
         }
         PathSchedule schedule = step.paths().schedule();
-        MonotonicTime next = step.now.plus(PathScheduler.ROUTINE_PERIOD);
-        if (!MemberMtus.needsCheck(step, PathIds.memberOf(id), path.mtu())) {
-            schedule = schedule.withRoutine(schedule.routine().with(id, next));
+        boolean mtuInDoubt = MemberMtus.needsCheck(step, PathIds.memberOf(id), path.mtu());
+        if (!mtuInDoubt) {
+            schedule = schedule.withRoutine(schedule.routine().with(id, step.now.plus(PathScheduler.ROUTINE_PERIOD)));
+        } else if (!path.mtuInDoubt()) {
+            schedule = schedule.withRoutine(schedule.routine().noLaterThan(id, step.now));
         }
         if (path.failure().isPresent()) {
             schedule = schedule.withUrgent(schedule.urgent().without(id));
@@ -132,7 +134,7 @@ public final class ClientHandshakes {
         if (passed.isWatched() && !passed.hasPassed()) {
             PathScheduler.suspect(step, id, step.now); // A peer waits for this node's result.
         }
-        return PathResults.requestSizeCheck(step, id, passed);
+        return PathResults.requestSizeCheck(step, id, passed.withMtuInDoubt(mtuInDoubt));
     }
 
     private static SortedMap<Integer, Handshakes> byPath(StepContext step) {

@@ -13,6 +13,7 @@ import io.quorumlb.node.core.path.LinkComparison.Need;
 import io.quorumlb.node.core.path.state.EchoTarget;
 import io.quorumlb.node.core.path.state.LinkQuality;
 import io.quorumlb.node.core.path.state.PathHistory;
+import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.PathIds;
 import io.quorumlb.node.core.report.state.PathReport;
 import io.quorumlb.node.core.state.StepContext;
@@ -59,7 +60,7 @@ final class MemberMtus {
      * @param mtu the MTU that the member has announced; 0 if that is unknown
      */
     static boolean needsCheck(StepContext step, int memberId, int mtu) {
-        if (mtu == 0) {
+        if (mtu == 0 || isMismatchKnownOnlyToPeers(step)) {
             return true;
         }
         return step.paths().links().entrySet().stream().anyMatch(entry -> {
@@ -77,6 +78,16 @@ final class MemberMtus {
                     || (link.mismatch().isPresent() && mtu > own)
                     || PeerReports.anyMatch(step.gossip(), hasLarger);
         });
+    }
+
+    /** A standby's routine checks notice that a member has raised its MTU. */
+    private static boolean isMismatchKnownOnlyToPeers(StepContext step) {
+        return step.paths().links().values().stream()
+                        .allMatch(link -> link.mismatch().isEmpty())
+                && step.gossip().peers().values().stream()
+                        .flatMap(peer -> peer.report().stream())
+                        .anyMatch(report ->
+                                report.condition(FindingCode.MTU_MISMATCH).isPresent());
     }
 
     /** Returns the evidence that the link has to carry larger packets. */

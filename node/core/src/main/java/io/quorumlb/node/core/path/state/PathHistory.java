@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param lossyUntil the time until which the path counts as one that loses packets
  * @param mtu the MTU that the member has announced; 0 if that is unknown
  * @param sizeCheckedAt the time at which the member was last given to an echo round
+ * @param mtuInDoubt true if a change of that MTU mattered at the last SYN-ACK to a client
  * @param roundTrip the time that the last response has taken
  * @param clientAcceptedAt the time of the last flow dump in which a client's SYN-ACK counted as a pass; empty once clients
  *     have gone unanswered since
@@ -36,6 +37,7 @@ public record PathHistory(
         Optional<ReturnDelay> returnDelay,
         int mtu,
         Optional<MonotonicTime> sizeCheckedAt,
+        boolean mtuInDoubt,
         Optional<Duration> roundTrip,
         Optional<MonotonicTime> clientAcceptedAt,
         Optional<MonotonicTime> peerRecoveredAt,
@@ -51,6 +53,7 @@ public record PathHistory(
             Optional.empty(),
             0,
             Optional.empty(),
+            false,
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -173,6 +176,7 @@ public record PathHistory(
                         : returnDelay.filter(delay -> !delay.isForgotten(now)),
                 announcedMtu,
                 sizeCheckedAt,
+                mtuInDoubt,
                 roundTrip,
                 clientAcceptedAt,
                 peerRecoveredAt,
