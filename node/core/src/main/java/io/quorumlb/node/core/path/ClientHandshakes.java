@@ -81,7 +81,9 @@ public final class ClientHandshakes {
             // The SYN-ACKs may all precede a ban, so the rest is awaited.
             long rest = latest.opened() - latest.accepted();
             path = path.withAwaited(rest > 0 ? Optional.of(new Handshakes(step.now, rest, 0)) : Optional.empty());
-            PathResults.store(step, id, latest.accepted() > 0 ? pass(step, id, path, sources) : path);
+            // Without a SYN, the SYN-ACK may repeat one from before a ban.
+            boolean passed = latest.accepted() > 0 && all.opened() > 0;
+            PathResults.store(step, id, passed ? pass(step, id, path, sources) : path);
         } else if (longInterval || step.now.reached(all.since().plus(responseTime(path)))) {
             PathResults.store(step, id, path.withAwaited(Optional.empty()).withClientAcceptedAt(Optional.empty()));
             onUnanswered(step, id, path);
@@ -130,7 +132,7 @@ public final class ClientHandshakes {
         PathScheduler.update(step, schedule);
         PathHistory passed = unattributed
                 ? path.withCheckedAt(Optional.of(step.now))
-                : path.accepted(0, 1, path.mtu(), step.now).withClientAcceptedAt(Optional.of(step.now));
+                : path.accepted(0, 1, path.mtu(), step.now).withLossyUntil(path.lossyUntil()).withClientAcceptedAt(Optional.of(step.now));
         if (passed.isWatched() && !passed.hasPassed()) {
             PathScheduler.suspect(step, id, step.now); // A peer waits for this node's result.
         }

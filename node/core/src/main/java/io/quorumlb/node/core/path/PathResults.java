@@ -87,6 +87,9 @@ public final class PathResults {
         } else {
             // The run of failures starts again, unless it is already reported.
             store(step, id, before.withFailure(before.failure().filter(PathHistory.Failure::lasting)));
+            if (ClientHandshakes.succeed(step, id)) {
+                FreshChecks.complete(step, id);
+            }
             return;
         }
         if (result.outcome() != PathCheck.Outcome.TIMED_OUT) {
