@@ -1,7 +1,7 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import java.util.List;
 

@@ -132,7 +132,9 @@ public final class ClientHandshakes {
         PathScheduler.update(step, schedule);
         PathHistory passed = unattributed
                 ? path.withCheckedAt(Optional.of(step.now))
-                : path.accepted(0, 1, path.mtu(), step.now).withLossyUntil(path.lossyUntil()).withClientAcceptedAt(Optional.of(step.now));
+                : path.accepted(0, 1, path.mtu(), step.now)
+                        .withLossyUntil(path.lossyUntil())
+                        .withClientAcceptedAt(Optional.of(step.now));
         if (passed.isWatched() && !passed.hasPassed()) {
             PathScheduler.suspect(step, id, step.now); // A peer waits for this node's result.
         }
