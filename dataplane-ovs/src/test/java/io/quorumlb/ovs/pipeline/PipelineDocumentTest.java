@@ -69,6 +69,7 @@ class PipelineDocumentTest {
             replicated(DatapathType.SYSTEM),
             withAffinity(Forwarding.NAT),
             withAffinity(Forwarding.SOURCE_NAT),
+            withRetries(),
             ownedVip(1),
             ownedVip(2),
             sharing(IpFamily.IPV4),
@@ -96,12 +97,19 @@ class PipelineDocumentTest {
     static final List<Flow> FLOWS =
             INTENTS.stream().flatMap(intent -> Pipeline.flows(intent).stream()).toList();
 
+    private static SwitchIntent withRetries() {
+        return FlatFixture.intent(
+                1,
+                List.of(TestIntents.listener(1, 7, FlatFixture.vip(IpFamily.IPV4), Traffic.port(Protocol.TCP, 80))),
+                List.of(FlatFixture.pool(7, Forwarding.SOURCE_NAT, IpFamily.IPV4, 8080, 1, 2)
+                        .withConnectAttempts(3)));
+    }
+
     /** Returns a node with a source NAT pool that has a drained member, and with two source addresses. */
     private static SwitchIntent sourceNat(IpFamily family, DatapathType datapath, boolean filling) {
         ServedPool pool = FlatFixture.pool(7, Forwarding.SOURCE_NAT, family, 8080, 1)
                 .with(FlatFixture.pool(7, Forwarding.SOURCE_NAT, family, 8080, 1, 2)
-                        .members())
-                .withConnectAttempts(3);
+                        .members());
         IpAddress vip = FlatFixture.vip(family);
         SwitchIntent flat = FlatFixture.withSegment(
                 FlatFixture.intent(
