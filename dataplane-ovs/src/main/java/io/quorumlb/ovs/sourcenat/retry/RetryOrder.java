@@ -76,7 +76,7 @@ final class RetryOrder {
                 routes.add(route(listener, member, request, first));
             }
         }
-        return routes;
+        return List.copyOf(routes);
     }
 
     /** Returns the route that a request has taken to a member; empty if the listener no longer has that member. */
