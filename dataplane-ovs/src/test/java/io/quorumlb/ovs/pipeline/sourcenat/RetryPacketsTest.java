@@ -45,13 +45,13 @@ import tools.jackson.databind.json.JsonMapper;
 public class RetryPacketsTest extends ThreeNodeFixture {
     private static final List<Integer> MEMBERS = List.of(1, 2, FAR_MEMBER);
 
-    /** A member's firewall rule. */
+    /** A member's firewall rule. It ignores the probes for earlier tests' connections, whose sequence number is 0. */
     enum Fault {
-        RESET("input", "tcp dport 8080 tcp flags syn counter reject with tcp reset"),
-        ICMP("input", "tcp dport 8080 tcp flags syn counter reject with icmpx type port-unreachable"),
-        SILENCE("input", "tcp dport 8080 tcp flags syn counter drop"),
+        RESET("input", "tcp dport 8080 tcp flags syn tcp sequence != 0 counter reject with tcp reset"),
+        ICMP("input", "tcp dport 8080 tcp flags syn tcp sequence != 0 counter reject with icmpx type port-unreachable"),
+        SILENCE("input", "tcp dport 8080 tcp flags syn tcp sequence != 0 counter drop"),
         /** The server has the handshake, and its SYN-ACKs arrive only after the rule's end. */
-        DELAY("output", "tcp sport 8080 tcp flags & (syn | ack) == syn | ack counter drop");
+        DELAY("output", "tcp sport 8080 tcp flags & (syn | ack) == syn | ack tcp ackseq != 1 counter drop");
 
         private final String table;
 
