@@ -146,6 +146,9 @@ final class RetriedHandshake {
 
     private void onRefused() {
         refused = true;
+        if (!offers.isEmpty()) {
+            return; // A handshake stays with the member whose SYN-ACK has passed the switch.
+        }
         SortedSet<Integer> failed = new TreeSet<>(failedHosts);
         failed.addAll(world.sourceNat.refusingSince(world.now() - REFUSAL_LASTS.toNanos()));
         requireAttempts(failed, Integer.MAX_VALUE, "is refused");
