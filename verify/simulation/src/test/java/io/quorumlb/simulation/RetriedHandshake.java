@@ -192,6 +192,7 @@ final class RetriedHandshake {
 
     private boolean mayRetry(ClusterState state, Pool pool) {
         return pool.forwarding() == Forwarding.SOURCE_NAT
+                && !world.settings.has(Trait.NO_RETRIES)
                 && !pool.singlePrimary()
                 && pool.affinityTimeout().isEmpty()
                 && connection

@@ -7,6 +7,7 @@ import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.sourcenat.NatReplicator;
 import io.quorumlb.ovs.sourcenat.log.ConnectionLog;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
@@ -69,6 +70,14 @@ final class SimSourceNat {
         }
     }
 
+    static SourceNatRules withoutRetries(SourceNatRules rules) {
+        SwitchIntent intent = rules.intent()
+                .withPools(rules.intent().pools().stream()
+                        .map(pool -> pool.withConnectAttempts(1))
+                        .toList());
+        return new SourceNatRules(intent, rules.timeouts(), rules.peers(), rules.current(), rules.resets());
+    }
+
     /** Returns true if a listener uses source NAT. */
     boolean isActive() {
         return rules.filter(SourceNatRules::isInUse).isPresent();
@@ -118,8 +127,9 @@ final class SimSourceNat {
         if (!isAlive() || rules.isEmpty()) {
             return;
         }
+        SourceNatRules given = world.settings.has(Trait.NO_RETRIES) ? withoutRetries(rules.get()) : rules.get();
         try {
-            plan(isPaused() ? PAUSED_POLL : replicator.step(world.mischief.sourceNat.rules(rules.get())));
+            plan(isPaused() ? PAUSED_POLL : replicator.step(world.mischief.sourceNat.rules(given)));
         } catch (DatapathException failed) {
             world.note(node, () -> "source NAT fails: " + failed.getMessage());
             stepAt = Long.MAX_VALUE;

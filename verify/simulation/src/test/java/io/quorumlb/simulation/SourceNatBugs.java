@@ -1,7 +1,6 @@
 package io.quorumlb.simulation;
 
 import io.quorumlb.ovs.pipeline.SourceNatRules;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
 import java.util.List;
 
@@ -10,11 +9,7 @@ record SourceNatBugs(PlantedBug planted) {
     /** Returns the rules as the controller gets them. */
     SourceNatRules rules(SourceNatRules rules) {
         if (planted == PlantedBug.NEVER_RETRIES) {
-            SwitchIntent intent = rules.intent()
-                    .withPools(rules.intent().pools().stream()
-                            .map(pool -> pool.withConnectAttempts(1))
-                            .toList());
-            return new SourceNatRules(intent, rules.timeouts(), rules.peers(), rules.current(), rules.resets());
+            return SimSourceNat.withoutRetries(rules);
         }
         return planted == PlantedBug.NEVER_ENDS_IDLE_CONNECTIONS
                 ? new SourceNatRules(rules.intent(), rules.timeouts(), rules.peers(), false, rules.resets())

@@ -43,6 +43,8 @@ enum Trait {
     DRAIN_ON_FAILURE(40),
     /** The product's host timeout, which outlasts most drawn faults. */
     LONG_HOST_TIMEOUT(0),
+    /** The controllers retry no handshake, at any feature level. Retries hide some races. */
+    NO_RETRIES(0),
     TABLE_V1(15),
     PACKET_MARK(30),
 
