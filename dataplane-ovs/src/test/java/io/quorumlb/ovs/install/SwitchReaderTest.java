@@ -152,8 +152,12 @@ class SwitchReaderTest {
             change(after, before);
 
             // On the uplink and each segment, the request for the VIP's flow also lists its more specific one for ICMP.
+            // So does the request for a member's source NAT replies, with the flow for its SYN-ACKs.
+            int synAcks = mode == Forwarding.SOURCE_NAT
+                    ? after.pools().getFirst().members().size()
+                    : 0;
             int own = Pipeline.flowSet(after).size() - Pipeline.flowSet(before).size();
-            assertEquals(own + 1 + after.segments().size(), reader.dumpedFlows() - start);
+            assertEquals(own + 1 + after.segments().size() + synAcks, reader.dumpedFlows() - start);
         }
         assertEquals(dumped.getFirst(), dumped.getLast());
         assertEquals(1, fullDumps);
