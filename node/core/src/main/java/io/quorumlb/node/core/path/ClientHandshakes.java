@@ -81,8 +81,9 @@ public final class ClientHandshakes {
             // The SYN-ACKs may all precede a ban, so the rest is awaited.
             long rest = latest.opened() - latest.accepted();
             path = path.withAwaited(rest > 0 ? Optional.of(new Handshakes(step.now, rest, 0)) : Optional.empty());
-            // Without a SYN, the SYN-ACK may repeat one from before a ban.
-            boolean passed = latest.accepted() > 0 && all.opened() > 0;
+            // Without a SYN, the SYN-ACK may repeat one from before a ban, and so ends no failure.
+            boolean passed =
+                    latest.accepted() > 0 && (all.opened() > 0 || path.failure().isEmpty());
             PathResults.store(step, id, passed ? pass(step, id, path, sources) : path);
         } else if (longInterval || step.now.reached(all.since().plus(responseTime(path)))) {
             PathResults.store(step, id, path.withAwaited(Optional.empty()).withClientAcceptedAt(Optional.empty()));
