@@ -214,6 +214,6 @@ class DailyUseTest {
             assertTrue(out.contains("tcp 203.0.113.5" + ports), out);
         });
         assertShows("top edge.443 --once", "edge.443 ");
-        ok("connection list edge");
+        var _ = whenServing("connection list edge");
     }
 }
