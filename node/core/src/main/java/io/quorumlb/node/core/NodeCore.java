@@ -10,6 +10,7 @@ import io.quorumlb.node.core.forwarding.RouteAnnouncement;
 import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.gossip.GossipExchange;
 import io.quorumlb.node.core.health.ProbeResults;
+import io.quorumlb.node.core.health.ProbeScheduler;
 import io.quorumlb.node.core.health.state.ProbeResult;
 import io.quorumlb.node.core.install.FlowReconciler;
 import io.quorumlb.node.core.install.FlowRepair;
@@ -167,7 +168,8 @@ public final class NodeCore {
                 var previousDump = step.counters().readAt();
                 TrafficCounters.onSwitchRead(step, snapshot);
                 // The counts of a controller's first dump may have any age.
-                previousDump.ifPresent(since -> ClientHandshakes.onSwitchRead(step, since));
+                previousDump.ifPresent(since ->
+                        ClientHandshakes.onSwitchRead(step, since, member -> ProbeScheduler.hasten(step, member)));
                 FlowReconciler.onSwitchRead(step, snapshot, flowMods);
                 PrimaryLease.onSwitchRead(step);
             }

@@ -81,6 +81,14 @@ public final class ProbeScheduler {
                 model, step.probes(), deadlines, backlog, updated.deleted(), updated.deletedByPool()));
     }
 
+    /** Probes a member early. If the probe fails, this node's suspicion makes its peers probe too. */
+    public static void hasten(StepContext step, int memberId) {
+        step.monitor(memberId)
+                .filter(HealthMonitor::sendsProbes)
+                .flatMap(monitor -> step.probes().find(memberId).map(probe -> probe.hastened(step.now, monitor)))
+                .ifPresent(probe -> step.putProbe(memberId, probe));
+    }
+
     /** Makes a member's next regular probe due, unless one is in flight. */
     private static void bringForward(StepContext step, int id) {
         step.probes()

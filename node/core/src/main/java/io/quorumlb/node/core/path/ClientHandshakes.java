@@ -3,7 +3,6 @@ package io.quorumlb.node.core.path;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.node.core.path.state.Handshakes;
 import io.quorumlb.node.core.path.state.PathHistory;
 import io.quorumlb.node.core.path.state.PathSchedule;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 
 /**
  * Takes the clients' handshakes from the flow counters as evidence about the paths. A member's SYN-ACK replaces a path
@@ -36,8 +36,12 @@ public final class ClientHandshakes {
 
     private ClientHandshakes() {}
 
-    /** Evaluates the handshakes that the switch has counted since the previous flow dump. */
-    public static void onSwitchRead(StepContext step, MonotonicTime previousDump) {
+    /**
+     * Evaluates the handshakes that the switch has counted since the previous flow dump.
+     *
+     * @param onUnanswered receives the ID of each member whose clients have begun to go unanswered
+     */
+    public static void onSwitchRead(StepContext step, MonotonicTime previousDump, IntConsumer onUnanswered) {
         SortedMap<Integer, Handshakes> counted = byPath(step);
         PathHistory.AWAITING
                 .ids(step.paths().histories())
@@ -58,7 +62,7 @@ public final class ClientHandshakes {
             int sources = history(step, id).mayFollowClients(step.now)
                     ? 1
                     : PathRoutes.sources(model, member, step.settings().self()).size();
-            evaluate(step, id, handshakes, sources, longInterval);
+            evaluate(step, id, handshakes, sources, longInterval, onUnanswered);
         });
     }
 
@@ -74,7 +78,8 @@ public final class ClientHandshakes {
                 .isPresent();
     }
 
-    private static void evaluate(StepContext step, int id, Handshakes latest, int sources, boolean longInterval) {
+    private static void evaluate(
+            StepContext step, int id, Handshakes latest, int sources, boolean longInterval, IntConsumer onUnanswered) {
         PathHistory path = history(step, id);
         Handshakes all = path.awaited().map(earlier -> earlier.plus(latest)).orElse(latest);
         if (!all.suggestBan(sources)) {
@@ -87,7 +92,11 @@ public final class ClientHandshakes {
             PathResults.store(step, id, passed ? pass(step, id, path, sources) : path);
         } else if (longInterval || step.now.reached(all.since().plus(responseTime(path)))) {
             PathResults.store(step, id, path.withAwaited(Optional.empty()).withClientAcceptedAt(Optional.empty()));
-            onUnanswered(step, id, path);
+            // A run of failures has its own schedule.
+            if (path.failure().isEmpty()) {
+                PathScheduler.hurry(step, id, step.now);
+                onUnanswered.accept(PathIds.memberOf(id));
+            }
         } else {
             PathResults.store(step, id, path.withAwaited(Optional.of(all)));
         }
@@ -96,22 +105,6 @@ public final class ClientHandshakes {
     private static Duration responseTime(PathHistory path) {
         return Collections.max(
                 List.of(WAIT_MIN, path.roundTrip().orElse(Duration.ZERO).multipliedBy(2)));
-    }
-
-    private static void onUnanswered(StepContext step, int id, PathHistory path) {
-        // A run of failures has its own schedule.
-        if (path.failure().isEmpty()) {
-            PathScheduler.hurry(step, id, step.now);
-            hastenHealthCheck(step, PathIds.memberOf(id));
-        }
-    }
-
-    /** If the probe fails, this node's suspicion makes its peers probe too. */
-    private static void hastenHealthCheck(StepContext step, int memberId) {
-        step.monitor(memberId)
-                .filter(HealthMonitor::sendsProbes)
-                .flatMap(monitor -> step.probes().find(memberId).map(probe -> probe.hastened(step.now, monitor)))
-                .ifPresent(probe -> step.putProbe(memberId, probe));
     }
 
     /** Postpones the routine check, and returns the path with its pass. */
