@@ -43,6 +43,7 @@ final class RetriedHandshake {
     private final SortedSet<Integer> failedHosts = new TreeSet<>();
     private Optional<Integer> acceptedHost = Optional.empty();
     private boolean refused;
+    private boolean everRefused;
 
     /**
      * Starts before the first SYN.
@@ -97,7 +98,7 @@ final class RetriedHandshake {
 
     /** Notes that the client gives up. A distant member makes the controller wait longer for each trial. */
     void onTimeout() {
-        if (offers.isEmpty() && !failedHosts.isEmpty()) {
+        if (offers.isEmpty() && !failedHosts.isEmpty() && !everRefused) {
             requireAttempts(failedHosts, world.settings.has(Trait.DISTANT) ? 1 : Integer.MAX_VALUE, "times out");
         }
     }
@@ -145,9 +146,12 @@ final class RetriedHandshake {
     }
 
     private void onRefused() {
+        boolean repeated = everRefused;
         refused = true;
-        if (!offers.isEmpty()) {
-            return; // A handshake stays with the member whose SYN-ACK has passed the switch.
+        everRefused = true;
+        if (repeated || !offers.isEmpty()) {
+            // A refusal is final, and so is the member whose SYN-ACK has passed the switch.
+            return;
         }
         SortedSet<Integer> failed = new TreeSet<>(failedHosts);
         failed.addAll(world.sourceNat.refusingSince(world.now() - REFUSAL_LASTS.toNanos()));
