@@ -29,7 +29,7 @@ final class PlannerTest {
 
     /** The checker has no rules for the harm that these partial and shared faults may do. */
     private static final Set<String> NOT_DRAWN =
-            Set.of("ban-address", "flap-link", "lossy-port", "reboot-switch", "small-mtu");
+            Set.of("ban-address", "flap-link", "hang-member", "lossy-port", "reboot-switch", "small-mtu");
 
     private static Plan plan(long seed, Layout layout, int minutes) {
         return Planner.plan(seed, layout, layout.modes(), Duration.ofMinutes(minutes));
