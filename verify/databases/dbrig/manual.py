@@ -13,7 +13,7 @@ def _find(page: str, pattern: str) -> str:
 
 
 def _arguments(options: str) -> list[str]:
-    login = _find("health-checks.md", r"^(LOGIN=.*)")
+    login = _find("mariadb.md", r"^(LOGIN=.*)")
     return run("bash", "-uc", f"{login}; printf '%s\\n' {options}").splitlines()
 
 
@@ -22,8 +22,8 @@ def primary_check(service: str) -> list[str]:
 
 
 def mariadb_check() -> list[str]:
-    return _arguments(_find("health-checks.md", r"^lbctl monitor set POOL (.*\$LOGIN.*)"))
+    return _arguments(_find("mariadb.md", r"^lbctl monitor set POOL (.*\$LOGIN.*)"))
 
 
 def mariadb_user() -> str:
-    return _find("health-checks.md", r"^(CREATE USER .*);").replace("192.0.2.", "10.20.0.")
+    return _find("mariadb.md", r"^(CREATE USER .*);").replace("192.0.2.", "10.20.0.")
