@@ -197,8 +197,9 @@ bench-compare: ## run the controller benchmarks of the previous release and of t
 bench-balance: ## measure least connections and a connection limit in the flat lab, beside HAProxy (as root)
 	@$(BENCH)/bench-balance
 
-bench-vip: ## measure VIP failover and new connections per second in the running flat lab, beside keepalived with HAProxy (as root)
+bench-vip: ## measure VIP failover, server faults and new connections per second in the running flat lab, beside keepalived with HAProxy (as root)
 	@$(BENCH)/bench-vip
+	@$(BENCH)/bench-vip --servers
 	@$(BENCH)/bench-vip --rate
 
 bench-kubernetes: build ## measure the time from a new Service to its first response, beside SIZES="1 100 1000" others (as root)

@@ -56,6 +56,12 @@ declare namespace Api {
     maxNewConnectionsPerSecondPerClient: number;
     labels: Record<string, string>;
   }
+  interface Handshakes {
+    atOnce: string;
+    retried: string;
+    failed: string;
+    tooFew: boolean;
+  }
   interface Service {
     listener: Listener;
     service: string;
@@ -72,6 +78,7 @@ declare namespace Api {
     vipProvisionalHolder: string;
     targetPort: number;
     downPorts: string[];
+    handshakes?: Handshakes;
     traffic?: Traffic;
   }
   interface ServiceMatch {

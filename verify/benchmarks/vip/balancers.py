@@ -64,7 +64,7 @@ class Quorumlb:
     def __init__(self, mode: str, vip: str, port: int) -> None:
         self.name = "quorumlb, " + mode
         self.vip = vip
-        self.target = f"{vip}:{port}"
+        self.target = f"[{vip}]:{port}" if ":" in vip else f"{vip}:{port}"
 
     def prepare(self, on_leader: bool) -> str:
         wait_until("the cluster has converged", self.converged)

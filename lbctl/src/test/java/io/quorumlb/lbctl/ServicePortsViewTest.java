@@ -81,6 +81,20 @@ class ServicePortsViewTest {
     }
 
     @Test
+    void handshakesOfAllPortsAreNamedIfSomeNeedARetry() {
+        var http = port(80, ServiceState.SERVICE_STATE_SERVING, 2);
+        var https = port(443, ServiceState.SERVICE_STATE_SERVING, 2);
+        http.getHandshakesBuilder().setAtOnce(10).setTooFew(true);
+        https.getHandshakesBuilder().setAtOnce(739).setRetried(250).setFailed(1);
+        serve(http, https);
+        assertStatus(
+                "status",
+                ExitCode.SUCCESS,
+                "web +serving .*",
+                "web: handshakes: 75% at once, 25% after a retry, 1% failed");
+    }
+
+    @Test
     void serviceIsDownIfNoPortServes() {
         serve(
                 port(80, ServiceState.SERVICE_STATE_DOWN, 0, "no healthy members"),

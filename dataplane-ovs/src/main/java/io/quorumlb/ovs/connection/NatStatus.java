@@ -19,7 +19,11 @@ public record NatStatus(
         long unprotected, Optional<Unknown> unknown, SortedMap<String, Peer> peers, EntryCounts counts, Totals totals) {
     /** The state of a node that is known to have no connection and no peer. */
     public static final NatStatus NONE = new NatStatus(
-            0, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, new Totals(0, 0, 0, 0, 0, 0, new TreeMap<>()));
+            0,
+            Optional.empty(),
+            new TreeMap<>(),
+            EntryCounts.NONE,
+            new Totals(0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>()));
 
     /** The reasons why a controller does not know all of its connections. */
     public enum Unknown {
@@ -59,6 +63,7 @@ public record NatStatus(
      * @param logged the records that the connection log has written
      * @param logLost the records that it has lost
      * @param retries by member ID; a member without a retried handshake is missing
+     * @param retriedByListener by listener ID, the handshakes that have succeeded after the client had repeated its SYN
      */
     public record Totals(
             long sent,
@@ -67,9 +72,11 @@ public record NatStatus(
             long resets,
             long logged,
             long logLost,
-            SortedMap<Integer, RetryCounts> retries) {
+            SortedMap<Integer, RetryCounts> retries,
+            SortedMap<Integer, Long> retriedByListener) {
         public Totals {
             retries = Collections.unmodifiableSortedMap(new TreeMap<>(retries));
+            retriedByListener = Collections.unmodifiableSortedMap(new TreeMap<>(retriedByListener));
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.DurationText;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ForwardingText;
+import io.quorumlb.lbctl.output.HandshakeText;
 import io.quorumlb.lbctl.output.MaintenanceText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Shows one row per service, then the reasons for any degradation, then the convergence verdict. */
 public final class ServicesView implements View<ListServicesResponse> {
@@ -74,11 +76,14 @@ public final class ServicesView implements View<ListServicesResponse> {
                         ">IN",
                         ">OUT",
                         ">IN PKTS/S",
+                        ">AT ONCE",
+                        ">RETRIED",
+                        ">FAILED",
                         ">SINCE",
                         "FORWARDING",
                         "OWNER",
                         "ADDRESS")
-                .wideOnly("IN", "OUT", "IN PKTS/S")
+                .wideOnly("IN", "OUT", "IN PKTS/S", "AT ONCE", "RETRIED", "FAILED")
                 .optional("NEW/S", "SINCE", "FORWARDING", "CONNS");
         for (Row row : rows) {
             ServiceStatus service = row.status();
@@ -93,6 +98,9 @@ public final class ServicesView implements View<ListServicesResponse> {
                     TrafficText.received(service.getTraffic()),
                     TrafficText.returned(service.getTraffic()),
                     Cell.of(TrafficText.rate(service.getPacketsPerSecond())),
+                    HandshakeText.atOnce(service.getHandshakes()),
+                    HandshakeText.retried(service.getHandshakes()),
+                    HandshakeText.failed(service.getHandshakes()),
                     Cell.of(since(service.getSinceMillis())),
                     Cell.of(ForwardingText.name(service.getForwardingValue())),
                     owner(service),
@@ -114,7 +122,9 @@ public final class ServicesView implements View<ListServicesResponse> {
         Map<String, List<ServiceStatus>> byReason = new LinkedHashMap<>();
         rows.stream()
                 .map(Row::status)
-                .forEach(service -> ServiceStatuses.reasonsAndNotes(service)
+                .forEach(service -> Stream.concat(
+                                ServiceStatuses.reasonsAndNotes(service).stream(),
+                                HandshakeText.remark(service.getHandshakes()).stream())
                         .forEach(reason -> byReason.computeIfAbsent(reason, _ -> new ArrayList<>())
                                 .add(service)));
         if (!byReason.isEmpty()) {

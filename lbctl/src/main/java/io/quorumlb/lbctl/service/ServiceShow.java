@@ -5,6 +5,7 @@ import io.quorumlb.lbctl.listener.ServicesView;
 import io.quorumlb.lbctl.member.MembersView;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.ForwardingText;
+import io.quorumlb.lbctl.output.HandshakeText;
 import io.quorumlb.lbctl.output.ListenerText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.TrafficText;
@@ -84,9 +85,12 @@ public final class ServiceShow implements SessionCommand {
         page.line("pool: %s, forwarding %s"
                 .formatted(listener.getPool(), ForwardingText.name(service.getForwardingValue())));
         for (ServiceStatus one : response.getServicesList()) {
+            String port = response.getServicesCount() == 1 ? "" : " to " + ListenerText.address(one.getListener());
             if (one.getTraffic().hasReceivedBitsPerSecond()) {
-                String port = response.getServicesCount() == 1 ? "" : " to " + ListenerText.address(one.getListener());
                 page.line("traffic%s: %s".formatted(port, TrafficText.summary(one.getTraffic())));
+            }
+            if (one.hasHandshakes()) {
+                page.line("handshakes%s: %s".formatted(port, HandshakeText.summary(one.getHandshakes())));
             }
         }
         if (listener.getMaxNewConnectionsPerSecond() != 0) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         description = {
             "Show services and members live, sorted by traffic.",
             "Press t, c, n, i, o, p or a to change the order, and q to quit. Without a terminal, and with -o json or"
-                    + " yaml, it prints all rows once. Only source NAT counts connections; a dash is a figure that is not"
+                    + " yaml, it prints all rows once. Only source NAT counts connections and handshakes; a dash is a figure that is not"
                     + " measured."
         },
         footer = {

@@ -2,12 +2,14 @@ package io.quorumlb.lbctl.top;
 
 import io.quorumlb.lbctl.listener.ServiceFilter;
 import io.quorumlb.lbctl.output.Cell;
+import io.quorumlb.lbctl.output.HandshakeText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.Table;
 import io.quorumlb.lbctl.output.TrafficText;
 import io.quorumlb.lbctl.run.Screen;
 import io.quorumlb.lbctl.session.LiveView;
 import io.quorumlb.proto.v1.GetTrafficResponse;
+import io.quorumlb.proto.v1.HandshakeStats;
 import io.quorumlb.proto.v1.NodeTraffic;
 import io.quorumlb.proto.v1.ServiceTraffic;
 import io.quorumlb.proto.v1.TrafficStats;
@@ -22,7 +24,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Shows the totals, then a table of services and one of members, with the same columns. */
+/** Shows the totals, then a table of services and one of members, whose common columns are aligned. */
 final class TopView implements LiveView<GetTrafficResponse> {
     private static final Screen.Size UNLIMITED = new Screen.Size(Integer.MAX_VALUE, Integer.MAX_VALUE);
     private static final int GAP = 2;
@@ -35,21 +37,27 @@ final class TopView implements LiveView<GetTrafficResponse> {
 
     /** The widths are fixed, so that the columns stay in place while the figures change. */
     private static final List<Column> COLUMNS = List.of(
-            new Column("CONNS", 7, SortOrder.CONNECTIONS, TrafficText::connections),
-            new Column("NEW/S", 5, SortOrder.NEW, TrafficText::newConnections),
-            new Column("IN", 11, SortOrder.IN, TrafficText::received),
-            new Column("OUT", 11, SortOrder.OUT, TrafficText::returned),
-            new Column("PACKETS/S", 9, SortOrder.PACKETS, TrafficText::packets));
+            traffic("CONNS", 7, SortOrder.CONNECTIONS, TrafficText::connections),
+            traffic("NEW/S", 5, SortOrder.NEW, TrafficText::newConnections),
+            traffic("IN", 11, SortOrder.IN, TrafficText::received),
+            traffic("OUT", 11, SortOrder.OUT, TrafficText::returned),
+            traffic("PACKETS/S", 9, SortOrder.PACKETS, TrafficText::packets));
+
+    /** Only for services, and only while some service has these shares. */
+    private static final List<Column> HANDSHAKES = List.of(
+            share("AT ONCE", HandshakeText::atOnce),
+            share("RETRIED", HandshakeText::retried),
+            share("FAILED", HandshakeText::failed));
 
     /** The order in which a narrow screen loses columns. */
-    private static final List<SortOrder> DROP_ORDER = List.of(SortOrder.PACKETS, SortOrder.NEW, SortOrder.IN);
+    private static final List<String> DROP_ORDER = List.of("AT ONCE", "PACKETS/S", "NEW/S", "RETRIED", "IN", "FAILED");
 
     private final ServiceFilter filter;
     private SortOrder order;
 
-    private record Column(String heading, int width, SortOrder order, Function<TrafficStats, Cell> cell) {}
+    private record Column(String heading, int width, Optional<SortOrder> order, Function<Row, Cell> cell) {}
 
-    private record Row(String name, TrafficStats traffic) {}
+    private record Row(String name, TrafficStats traffic, HandshakeStats handshakes) {}
 
     /**
      * Creates the view.
@@ -59,6 +67,14 @@ final class TopView implements LiveView<GetTrafficResponse> {
     TopView(SortOrder order, ServiceFilter filter) {
         this.order = order;
         this.filter = filter;
+    }
+
+    private static Column traffic(String heading, int width, SortOrder order, Function<TrafficStats, Cell> cell) {
+        return new Column(heading, width, Optional.of(order), cell.compose(Row::traffic));
+    }
+
+    private static Column share(String heading, Function<HandshakeStats, Cell> cell) {
+        return new Column(heading, heading.length(), Optional.empty(), cell.compose(Row::handshakes));
     }
 
     @Override
@@ -122,9 +138,17 @@ final class TopView implements LiveView<GetTrafficResponse> {
                         service.getValue().stream()
                                 .map(ServiceTraffic::getTraffic)
                                 .reduce(ServiceStatuses::sum)
-                                .orElseThrow())));
+                                .orElseThrow(),
+                        service.getValue().stream()
+                                .filter(ServiceTraffic::hasHandshakes)
+                                .map(ServiceTraffic::getHandshakes)
+                                .reduce(ServiceStatuses::sum)
+                                .orElseGet(HandshakeStats::getDefaultInstance))));
         List<Row> members = sorted(response.getMembersList().stream()
-                .map(member -> new Row(member.getPool() + "/" + member.getMember(), member.getTraffic())));
+                .map(member -> new Row(
+                        member.getPool() + "/" + member.getMember(),
+                        member.getTraffic(),
+                        HandshakeStats.getDefaultInstance())));
         // Each table gets half of the rows, and those that the other does not need.
         int rows = Math.max(1, size.rows() - TABLE_LINES);
         int serviceRows = Math.min(services.size(), Math.max(rows - rows / 2, rows - members.size()));
@@ -140,11 +164,16 @@ final class TopView implements LiveView<GetTrafficResponse> {
                 .mapToInt(String::length)
                 .max()
                 .orElseThrow();
-        List<Column> columns = fitting(size.columns() - Math.min(longest, NAME_WIDTH_MIN));
+        List<Column> columns = fitting(size.columns() - Math.min(longest, NAME_WIDTH_MIN), services);
         int nameWidth = Math.clamp(size.columns() - (long) width(columns), 1, longest);
         page.blankLine().table(table(serviceHeading, nameWidth, columns, services.subList(0, serviceRows)));
         if (memberRows > 0) {
-            page.blankLine().table(table(memberHeading, nameWidth, columns, members.subList(0, memberRows)));
+            page.blankLine()
+                    .table(table(
+                            memberHeading,
+                            nameWidth,
+                            columns.stream().filter(COLUMNS::contains).toList(),
+                            members.subList(0, memberRows)));
         }
     }
 
@@ -168,11 +197,15 @@ final class TopView implements LiveView<GetTrafficResponse> {
     }
 
     /** Returns the columns that fit a width. The sorted one is never dropped. */
-    private List<Column> fitting(int width) {
+    private List<Column> fitting(int width, List<Row> services) {
         List<Column> columns = new ArrayList<>(COLUMNS);
-        for (SortOrder dropped : DROP_ORDER) {
-            if (width(columns) > width && dropped != order) {
-                columns.removeIf(column -> column.order() == dropped);
+        if (services.stream().map(Row::handshakes).anyMatch(HandshakeText::isKnown)) {
+            columns.addAll(HANDSHAKES);
+        }
+        for (String dropped : DROP_ORDER) {
+            if (width(columns) > width) {
+                columns.removeIf(column ->
+                        column.heading().equals(dropped) && !column.order().equals(Optional.of(order)));
             }
         }
         return columns;
@@ -194,7 +227,7 @@ final class TopView implements LiveView<GetTrafficResponse> {
                 .toArray(String[]::new));
         rows.forEach(row -> table.row(Stream.concat(
                         Stream.of(Cell.of(shorten(row.name(), nameWidth))),
-                        columns.stream().map(column -> column.cell().apply(row.traffic())))
+                        columns.stream().map(column -> column.cell().apply(row)))
                 .toArray(Cell[]::new)));
         return table;
     }

@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl.top;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.listener.ServiceFilter;
@@ -48,6 +49,28 @@ class TopViewTest {
                 List.of(),
                 lines.stream().filter(line -> line.length() > columns).toList());
         assertEquals("not updated", lines.getFirst());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "100, SERVICE CONNS NEW/S IN OUT PACKETS/S AT ONCE RETRIED FAILED, web - - - - - 60% 30% 10%",
+        "70, SERVICE CONNS NEW/S IN OUT RETRIED FAILED, web - - - - 30% 10%"
+    })
+    void servicesShowTheSharesOfTheirHandshakes(int columns, String heading, String row) {
+        var response = GetTrafficResponse.newBuilder();
+        response.addServicesBuilder()
+                .setService("web")
+                .getHandshakesBuilder()
+                .setAtOnce(60)
+                .setRetried(30)
+                .setFailed(10);
+        response.addMembersBuilder().setPool("web").setMember("a");
+        var page = new Page(new Palette(Console.Colour.OFF), Page.Width.WIDE);
+        view.fill(response.build(), Optional.empty(), new Screen.Size(24, columns), page);
+
+        List<String> lines = page.text().replaceAll(" +", " ").lines().toList();
+        assertEquals(List.of(heading, row), lines.subList(4, 6));
+        assertFalse(lines.get(7).contains("FAILED"), lines::toString);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.quorumlb.service;
 
 import io.quorumlb.net.ServiceNames;
+import io.quorumlb.proto.v1.HandshakeStats;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
@@ -119,6 +120,11 @@ public final class ServiceStatuses {
                 .map(ServiceStatus::getTraffic)
                 .reduce(ServiceStatuses::sum)
                 .ifPresent(service::setTraffic);
+        ports.stream()
+                .filter(ServiceStatus::hasHandshakes)
+                .map(ServiceStatus::getHandshakes)
+                .reduce(ServiceStatuses::sum)
+                .ifPresent(service::setHandshakes);
         return service.build();
     }
 
@@ -176,6 +182,16 @@ public final class ServiceStatuses {
     /** Returns the name of the pool that holds a listener's health and slot table. */
     public static String servingPool(Listener listener) {
         return listener.getPortPool().isEmpty() ? listener.getPool() : listener.getPortPool();
+    }
+
+    /** Adds the handshakes of two ports. They are too few if those of each port are. */
+    public static HandshakeStats sum(HandshakeStats one, HandshakeStats other) {
+        return HandshakeStats.newBuilder()
+                .setAtOnce(one.getAtOnce() + other.getAtOnce())
+                .setRetried(one.getRetried() + other.getRetried())
+                .setFailed(one.getFailed() + other.getFailed())
+                .setTooFew(one.getTooFew() && other.getTooFew())
+                .build();
     }
 
     /** Adds two sets of figures. The sum has each figure that either has. */

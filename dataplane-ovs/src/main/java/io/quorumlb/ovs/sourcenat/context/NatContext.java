@@ -31,6 +31,7 @@ public final class NatContext {
     private @Nullable NatTable table;
     private @Nullable NatScope scope;
     private final SortedMap<Integer, RetryCounts> retries = new TreeMap<>();
+    private final SortedMap<Integer, Long> retriedByListener = new TreeMap<>();
     private long sent;
     private long received;
     private long resynchronisations;
@@ -135,8 +136,13 @@ public final class NatContext {
         retries.merge(member, more, RetryCounts::plus);
     }
 
+    public void countRetried(int listener) {
+        retriedByListener.merge(listener, 1L, Long::sum);
+    }
+
     /** Returns the counters, with those of the connection log. */
     public NatStatus.Totals totals(long logged, long logLost) {
-        return new NatStatus.Totals(sent, received, resynchronisations, resets, logged, logLost, retries);
+        return new NatStatus.Totals(
+                sent, received, resynchronisations, resets, logged, logLost, retries, retriedByListener);
     }
 }

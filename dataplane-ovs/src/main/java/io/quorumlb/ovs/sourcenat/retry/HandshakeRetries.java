@@ -261,6 +261,9 @@ public final class HandshakeRetries {
         long now = context.now();
         if (!response.accepted()) {
             recent.onRefused(attempt.route, now);
+            if (!attempt.isRefused()) {
+                reports.onRefused(attempt);
+            }
         } else if (attempt.response == null) {
             recent.onAccepted(attempt.route, now - attempt.startedAt, now);
         }

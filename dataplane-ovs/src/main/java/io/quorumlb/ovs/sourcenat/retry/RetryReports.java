@@ -12,6 +12,11 @@ record RetryReports(NatContext context, ConnectionRecorder recorder) {
     private static final RetryCounts ACCEPTED = new RetryCounts(0, 0, 1, 0);
     private static final RetryCounts FAILED = new RetryCounts(0, 0, 0, 1);
 
+    /** Counts a refusal before the handshake is decided, because the count makes the nodes probe the member. */
+    void onRefused(Attempt attempt) {
+        context.countRetry(attempt.route.member(), REFUSED);
+    }
+
     /** A member whose attempt has started after the winner's has had less time, so its silence does not count. */
     void onDecided(Handshake handshake) {
         Attempt winner = handshake.winner;
@@ -19,14 +24,17 @@ record RetryReports(NatContext context, ConnectionRecorder recorder) {
         for (Attempt attempt : handshake.attempts) {
             beforeWinner &= !attempt.equals(winner);
             if (attempt.isRefused() || (beforeWinner && !attempt.isAccepted())) {
-                context.countRetry(attempt.route.member(), attempt.isRefused() ? REFUSED : UNANSWERED);
+                context.countRetry(attempt.route.member(), attempt.isRefused() ? RetryCounts.NONE : UNANSWERED);
                 recorder.onFailedAttempt(
                         handshake.request, attempt.route.asked(), attempt.route.member(), attempt.isRefused());
             }
         }
         if (winner == null) {
             context.countRetry(handshake.first().route.member(), FAILED);
-        } else if (handshake.hasMoved()) {
+            return;
+        }
+        context.scope().listener(handshake.request).ifPresent(listener -> context.countRetried(listener.id()));
+        if (handshake.hasMoved()) {
             context.countRetry(winner.route.member(), ACCEPTED);
         }
     }

@@ -30,6 +30,7 @@ import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.path.ClientHandshakes;
 import io.quorumlb.node.core.path.EchoRounds;
 import io.quorumlb.node.core.path.FreshChecks;
+import io.quorumlb.node.core.path.HandshakeOutcomes;
 import io.quorumlb.node.core.path.PathResults;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.raft.CommittedStateCheck;
@@ -168,8 +169,10 @@ public final class NodeCore {
                 var previousDump = step.counters().readAt();
                 TrafficCounters.onSwitchRead(step, snapshot);
                 // The counts of a controller's first dump may have any age.
-                previousDump.ifPresent(since ->
-                        ClientHandshakes.onSwitchRead(step, since, member -> ProbeScheduler.hasten(step, member)));
+                previousDump.ifPresent(since -> {
+                    ClientHandshakes.onSwitchRead(step, since, member -> ProbeScheduler.hasten(step, member));
+                    HandshakeOutcomes.onSwitchRead(step, since);
+                });
                 FlowReconciler.onSwitchRead(step, snapshot, flowMods);
                 PrimaryLease.onSwitchRead(step);
             }
@@ -205,7 +208,10 @@ public final class NodeCore {
             case NodeEvent.WebhookSent sent -> WebhookDelivery.onSent(step, sent);
             case NodeEvent.StatusObserved(var changes) -> StatusEvents.onObserved(step, changes);
             case NodeEvent.TableTransferred result -> TableTransfers.onTransferred(step, result);
-            case NodeEvent.SourceNatObserved(var status) -> SourceNatProtection.onObserved(step, status);
+            case NodeEvent.SourceNatObserved(var status) -> {
+                ClientHandshakes.onRetriesCounted(step, status, member -> ProbeScheduler.hasten(step, member));
+                SourceNatProtection.onObserved(step, status);
+            }
             case NodeEvent.ConnectionsCounted(var open) -> SourceNatCounts.onCounted(step, open);
             case NodeEvent.TableTransferFailed(long number, String reason) ->
                 TableTransfers.onFailed(step, number, reason);

@@ -5,7 +5,6 @@ import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.node.core.gossip.state.EntryContent;
-import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
@@ -91,8 +90,7 @@ enum Urgency {
     }
 
     private static Urgency of(NodeState state, NodeId owner, RecordEntry entry) {
-        // Connection counts change every second under load, and a periodic task reads them.
-        if (entry.key().kind() == EntryKey.COUNTS) {
+        if (entry.key().isOfTraffic()) {
             return CONFIRMATION;
         }
         // A late heartbeat of a third node changes nothing else in the sender's report.

@@ -38,6 +38,7 @@ import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.ovs.connection.RetryCounts;
 import io.quorumlb.ovs.packet.PathCheck;
 import io.quorumlb.ovs.packet.PathCheck.Outcome;
 import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
@@ -387,6 +388,18 @@ class PathChecksTest {
         connect(N1);
         sim.until(() -> probes(N1) > 0, Duration.ofSeconds(5));
         sim.until(() -> probes(N2) > 0 && probes(N3) > 0, Duration.ofSeconds(2));
+    }
+
+    @Test
+    void refusedClientMakesAllNodesProbeWithoutAFlowDump() {
+        probeRarely();
+        sim.until(() -> probes(N1) > 0, ROUTINE);
+        sim.run(Duration.ofSeconds(1));
+        sim.forget();
+        sim.answers(MEMBER, false);
+        sim.node(N1).deliver(HandshakeStatusTest.observed(Map.of(MEMBER, new RetryCounts(1, 0, 0, 0)), Map.of()));
+        sim.until(() -> probes(N1) > 0, Duration.ofMillis(200));
+        sim.until(() -> probes(N2) > 0 && probes(N3) > 0, Duration.ofSeconds(1));
     }
 
     @Test

@@ -64,7 +64,7 @@ record StatusRpcs(
         });
         rpcs.unary(ControlServiceGrpc.getGetTrafficMethod(), request -> {
             NodeReports reports = request.getIncludeMembers() ? traffic.members() : traffic.listeners();
-            return computeThreads.compute(() -> CurrentTraffic.get(watch.current(), request, reports));
+            return computeThreads.compute(() -> CurrentTraffic.get(watch.current(), request, reports, rpcs.now()));
         });
         rpcs.unary(
                 ControlServiceGrpc.getGetTrafficHistoryMethod(),

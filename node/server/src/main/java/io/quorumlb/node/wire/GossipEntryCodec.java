@@ -9,6 +9,7 @@ import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.node.core.gossip.state.UnknownBytes;
 import io.quorumlb.proto.v1.GossipEntry;
+import io.quorumlb.proto.v1.HandshakeRecord;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.ObservationRecord;
 import io.quorumlb.proto.v1.PoolReport;
@@ -41,6 +42,8 @@ final class GossipEntryCodec {
                         .putAllOpenConnections(counts.byMember())
                         .build()
                         .toByteString();
+            case EntryContent.OfHandshakes(var report) ->
+                HandshakesCodec.toWire(report).toByteString();
             case EntryContent.Tombstone _, EntryContent.Unknown _ -> ByteString.EMPTY;
         };
     }
@@ -65,6 +68,8 @@ final class GossipEntryCodec {
                 case EntryKey.COUNTS ->
                     new EntryContent.OfCounts(new PoolCounts(new TreeMap<>(
                             io.quorumlb.proto.v1.PoolCounts.parseFrom(bytes).getOpenConnectionsMap())));
+                case EntryKey.HANDSHAKES ->
+                    new EntryContent.OfHandshakes(HandshakesCodec.fromWire(HandshakeRecord.parseFrom(bytes)));
                 default -> new EntryContent.Unknown();
             };
         } catch (UnknownValueException _) {

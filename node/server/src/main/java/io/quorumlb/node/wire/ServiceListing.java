@@ -56,7 +56,7 @@ public final class ServiceListing {
     public static List<ServiceStatus> statuses(ClusterState cluster, List<ServiceHealth> listeners) {
         Model model = cluster.model();
         return listeners.stream()
-                .map(health -> configured(cluster, health.listener())
+                .map(health -> withHandshakes(configured(cluster, health.listener()), health)
                         .setService(model.services().nameOf(health.listener()))
                         .setState(STATE.toWire(health.state()))
                         .setServing(health.serving())
@@ -74,6 +74,11 @@ public final class ServiceListing {
                                 .isPresent())
                         .build())
                 .toList();
+    }
+
+    private static ServiceStatus.Builder withHandshakes(ServiceStatus.Builder status, ServiceHealth health) {
+        health.handshakes().map(HandshakesCodec::toWire).ifPresent(status::setHandshakes);
+        return status;
     }
 
     /** Adds the reason for a provisional holder, unless the service gives it already. */

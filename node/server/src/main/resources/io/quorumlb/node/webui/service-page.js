@@ -7,7 +7,7 @@ import { loadMembers, showMembers } from './members.js';
 import { showNodes } from './nodes.js';
 import { showProblems } from './problems.js';
 import { pathOf } from './route.js';
-import { forwardingMode, isTroubled, serviceState, servingPool } from './service-text.js';
+import { forwardingMode, handshakeShares, isTroubled, serviceState, servingPool } from './service-text.js';
 import { showSlots } from './slots.js';
 import { showSimulated, showTraffic, TrafficHistory } from './traffic.js';
 import { factsView, linkTo, stateView } from './widgets.js';
@@ -86,6 +86,7 @@ function serviceFacts({ status: service, address, ports }) {
   const { listener, vipOwned, vipOwner, vipProvisionalHolder, nodes, serving, wanted, sinceMillis } = service;
   const holder = vipProvisionalHolder || vipOwner;
   const owner = holder ? [vipProvisionalHolder ? 'ARP/ND, provisionally by ' : 'ARP/ND, by ', linkTo('node', holder)] : 'ARP/ND, no owner';
+  const shares = handshakeShares(service);
   const labels = labelTexts(listener.labels).flatMap((label) => [h('a', { class: 'label', href: `/?${new URLSearchParams({ label })}` }, label), ' ']);
   return [
     ['Address', address],
@@ -93,6 +94,7 @@ function serviceFacts({ status: service, address, ports }) {
     ['Announced', vipOwned ? owner : `BGP, by ${nodes} ${nodes === 1 ? 'node' : 'nodes'}`],
     ['Forwarding', forwardingMode(service)],
     ['Members', `${formatInteger(serving)} of ${formatInteger(wanted)} serving${sinceMillis === '0' ? '' : ` since ${formatTime(Number(sinceMillis))}`}`],
+    ['Handshakes', shares ? `${shares.atOnce} at once, ${shares.rest}` : service.handshakes && 'too few to judge; the state follows from the checks'],
     ['Rate limit', listener.maxNewConnectionsPerSecond > 0 && `${formatInteger(listener.maxNewConnectionsPerSecond)} new connections/s per node`],
     ['Limit per client', listener.maxNewConnectionsPerSecondPerClient > 0 && `${formatInteger(listener.maxNewConnectionsPerSecondPerClient)} new connections/s per node`],
     ['Notes', [...(isTroubled(service) ? [] : service.reasons), ...service.notes].join('; ')],

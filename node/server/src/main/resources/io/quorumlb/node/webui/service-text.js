@@ -20,6 +20,19 @@ export function isTroubled({ state }) {
   return state === 'SERVICE_STATE_DOWN' || state === 'SERVICE_STATE_DEGRADED';
 }
 
+/**
+ * Returns the shares of a service's handshakes; nothing if there were too few.
+ * @param {Api.Service} service
+ */
+export function handshakeShares({ handshakes }) {
+  const counts = [handshakes?.atOnce, handshakes?.retried, handshakes?.failed].map(Number);
+  const total = counts.reduce((sum, part) => sum + part);
+  if (handshakes?.tooFew || !total) return undefined;
+  // Only all handshakes are 100 %, and only none is 0 %.
+  const [atOnce, retried, failed] = counts.map((part) => `${part % total === 0 ? (100 * part) / total : Math.min(Math.max(Math.round((100 * part) / total), 1), 99)}%`);
+  return { atOnce, rest: `${retried} after a retry, ${failed} failed` };
+}
+
 /** @param {Api.Service} service */
 export function forwardingMode({ forwarding }) {
   return forwarding === 'FORWARDING_UNSPECIFIED' ? 'nat' : enumLabel(forwarding, 'FORWARDING_').replace(' ', '-');

@@ -1,9 +1,9 @@
 import { ApiError, call } from './api.js';
 import { element, h, render } from './dom.js';
 import { searchText } from './filters.js';
-import { count, formatInteger } from './format.js';
+import { count, DASH, formatInteger } from './format.js';
 import { parameter, pathOf, withParameters } from './route.js';
-import { forwardingMode, serviceState } from './service-text.js';
+import { forwardingMode, handshakeShares, serviceState } from './service-text.js';
 import { Table, TRAFFIC_COLUMNS } from './table.js';
 import { choice, labelsView, linkTo, note, stateView } from './widgets.js';
 
@@ -19,6 +19,7 @@ const COLUMNS = [
   { title: 'State', sort: 'state', cell: ({ status }) => stateView(serviceState(status).tone, serviceState(status).text) },
   { title: 'Address', sort: 'address', cell: addressCell },
   { title: 'Members', number: true, cell: ({ status }) => `${status.serving}/${status.wanted}` },
+  { title: 'At once', number: true, cell: handshakesCell },
   ...TRAFFIC_COLUMNS,
 ];
 const table = new Table('services', '', COLUMNS, ({ status }) => status.service);
@@ -65,6 +66,12 @@ export function sum({ down, degraded, serving, idle }) {
 
 function chosenState() {
   return STATES.find((state) => state === parameter('state'));
+}
+
+/** @param {Api.ServiceMatch} match */
+function handshakesCell({ status }) {
+  const shares = handshakeShares(status);
+  return [shares?.atOnce ?? DASH, note(shares && shares.atOnce !== '100%' ? shares.rest : '')];
 }
 
 /** @param {Api.ServiceMatch} match */

@@ -16,6 +16,8 @@ import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.node.core.gossip.state.UnknownBytes;
 import io.quorumlb.node.core.report.ReportBuilder;
+import io.quorumlb.node.core.report.state.HandshakeCounts;
+import io.quorumlb.node.core.report.state.HandshakeReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.BalanceMethod;
@@ -28,6 +30,7 @@ import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -141,6 +144,34 @@ class WebUiStatusTest extends WebUiFixture {
     }
 
     @Test
+    void showsTheSharesOfHandshakes() throws IOException {
+        close();
+        start(StandaloneNode.ofThree(new Leadership.Leading(1), new TreeMap<>()));
+        var _ = node.api()
+                .updatePool(UpdatePoolRequest.newBuilder()
+                        .setPool(Pool.newBuilder().setName("web").setForwarding(Forwarding.FORWARDING_SOURCE_NAT))
+                        .setUpdateMask(FieldMask.newBuilder().addPaths("forwarding"))
+                        .build());
+        open("/services/www");
+        browser.await("#facts", "Handshakes\\s+too few to judge");
+        var shares = new EntryContent.OfHandshakes(new HandshakeReport(new HandshakeCounts(7_000, 2_999, 1), true));
+        int listener = node.watch.current().cluster().model().listeners().firstKey();
+        try (var other = Executors.newSingleThreadScheduledExecutor()) {
+            var sequence = new AtomicLong();
+            var _ = other.scheduleAtFixedRate(
+                    () -> node.hear(
+                            StandaloneNode.N2,
+                            fromSecond(sequence.incrementAndGet(), entry(EntryKey.HANDSHAKES, listener, 4, shares))),
+                    0,
+                    100,
+                    TimeUnit.MILLISECONDS);
+            browser.await("#facts", "Handshakes\\s+70% at once, 30% after a retry, 1% failed");
+            open("/");
+            browser.await("#services", "www.*70%\\s+30% after a retry, 1% failed");
+        }
+    }
+
+    @Test
     void warnsThatTwoNodesCannotFailOver() throws IOException {
         close();
         start(StandaloneNode.ofTwo());
@@ -186,26 +217,30 @@ class WebUiStatusTest extends WebUiFixture {
     }
 
     /** Returns the second node's heartbeat and record: it is healthy and sees the second member down. */
-    private GossipMessage fromSecond(long sequence) {
+    private GossipMessage fromSecond(long sequence, RecordEntry... more) {
         var report = ReportBuilder.report(node.watch.current(), new MonotonicTime(System.nanoTime()));
-        List<RecordEntry> entries = List.of(
+        List<RecordEntry> entries = new ArrayList<>(List.of(
                 entry(EntryKey.NODE, 0, 1, new EntryContent.OfNode(report)),
                 entry(EntryKey.MEMBER, 1, 2, seen(1, Health.UP, "200")),
-                entry(EntryKey.MEMBER, 2, 3, seen(2, Health.DOWN, "no answer")));
+                entry(EntryKey.MEMBER, 2, 3, seen(2, Health.DOWN, "no answer"))));
+        entries.addAll(List.of(more));
         SortedMap<Duration, Duration> bounds = new TreeMap<>();
         bounds.put(INTERVAL, Duration.ZERO);
         var beat = new Heartbeat(
                 StandaloneNode.N2,
                 1,
                 sequence,
-                3,
+                entries.size(),
                 Duration.ZERO,
                 bounds,
                 new TreeMap<>(),
                 Duration.ZERO,
                 UnknownBytes.NONE);
         return new GossipMessage(
-                List.of(beat), List.of(new RecordDelta(StandaloneNode.N2, 1, 0, 3, 3, entries)), List.of(), List.of());
+                List.of(beat),
+                List.of(new RecordDelta(StandaloneNode.N2, 1, 0, entries.size(), entries.size(), entries)),
+                List.of(),
+                List.of());
     }
 
     private static RecordEntry entry(int kind, int id, long version, EntryContent content) {

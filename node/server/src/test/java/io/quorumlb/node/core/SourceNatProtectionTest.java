@@ -206,7 +206,7 @@ class SourceNatProtectionTest {
         var gossiped = state(N2).datapath().sourceNat().protection().report();
 
         var retries = new TreeMap<>(Map.of(members.getFirst(), new RetryCounts(1, 2, 3, 4)));
-        var totals = new NatStatus.Totals(0, 0, 0, 0, 0, 0, retries);
+        var totals = new NatStatus.Totals(0, 0, 0, 0, 0, 0, retries, new TreeMap<>());
         sim.node(N2)
                 .deliver(new NodeEvent.SourceNatObserved(
                         new NatStatus(0, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, totals)));

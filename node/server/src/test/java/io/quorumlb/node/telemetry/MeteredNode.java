@@ -80,7 +80,8 @@ final class MeteredNode implements AutoCloseable {
                                     VipHealth.State.ANSWERED,
                                     "",
                                     List.of())),
-                            ServiceHealth.Causes.NONE)),
+                            ServiceHealth.Causes.NONE,
+                            Optional.empty())),
                     poolHealth::get,
                     () -> List.of(
                             new NodeHealth(new NodeId("n1"), true, false, 0, ""),

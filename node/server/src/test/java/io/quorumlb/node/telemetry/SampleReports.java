@@ -136,7 +136,7 @@ final class SampleReports {
 
     /** Returns the status of a source NAT controller with these retries, by member ID. */
     static NatStatus retried(Map<Integer, RetryCounts> retries) {
-        var totals = new NatStatus.Totals(0, 0, 0, 0, 0, 0, new TreeMap<>(retries));
+        var totals = new NatStatus.Totals(0, 0, 0, 0, 0, 0, new TreeMap<>(retries), new TreeMap<>());
         return new NatStatus(0, Optional.empty(), new TreeMap<>(), EntryCounts.NONE, totals);
     }
 }

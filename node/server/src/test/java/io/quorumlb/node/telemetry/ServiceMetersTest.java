@@ -49,7 +49,11 @@ class ServiceMetersTest {
         node.pools.set(List.of(new PoolMembers(pool, 4, 0, true, false)));
         var counts = new EntryCounts(21, new TreeMap<>(Map.of(new EntryCounts.Key(7, Protocol.TCP), 20L)));
         var status = new NatStatus(
-                6, Optional.empty(), new TreeMap<>(), counts, new NatStatus.Totals(1, 2, 3, 4, 5, 6, new TreeMap<>()));
+                6,
+                Optional.empty(),
+                new TreeMap<>(),
+                counts,
+                new NatStatus.Totals(1, 2, 3, 4, 5, 6, new TreeMap<>(), new TreeMap<>()));
 
         String text = node.meters.withSourceNat(() -> Optional.of(status)).scrape();
 

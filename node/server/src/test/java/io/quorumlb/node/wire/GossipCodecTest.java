@@ -16,6 +16,8 @@ import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.node.core.gossip.state.UnknownBytes;
+import io.quorumlb.node.core.report.state.HandshakeCounts;
+import io.quorumlb.node.core.report.state.HandshakeReport;
 import io.quorumlb.proto.v1.Caller;
 import io.quorumlb.proto.v1.GossipDelta;
 import io.quorumlb.proto.v1.GossipEntry;
@@ -190,6 +192,26 @@ class GossipCodecTest {
         assertEquals(message, relayed(message));
         assertEquals(
                 new EntryContent.OfCounts(new PoolCounts(new TreeMap<>(Map.of(2, 7)))),
+                GossipCodec.fromWire(message)
+                        .deltas()
+                        .getFirst()
+                        .entries()
+                        .getFirst()
+                        .content());
+    }
+
+    @Test
+    void handshakesAreDecoded() {
+        var report = new HandshakeReport(new HandshakeCounts(90, 7, 3), true);
+        GossipRequest message = with(GossipEntry.newBuilder()
+                .setKind(5)
+                .setId(1)
+                .setVersion(8)
+                .setContent(HandshakesCodec.toWire(report).toByteString())
+                .build());
+        assertEquals(message, relayed(message));
+        assertEquals(
+                new EntryContent.OfHandshakes(report),
                 GossipCodec.fromWire(message)
                         .deltas()
                         .getFirst()

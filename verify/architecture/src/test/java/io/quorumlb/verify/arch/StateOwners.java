@@ -45,7 +45,8 @@ final class StateOwners {
         owners("BlindObservers").write("setBlindObservers");
         owners("WitnessCoverage").write("setWitnessGaps");
         owners("NetworkPolling").write("setNetwork");
-        owners("PathScheduler", "PathResults", "EchoRounds", "FreshChecks").write("setPaths");
+        owners("PathScheduler", "PathResults", "EchoRounds", "FreshChecks", "HandshakeOutcomes")
+                .write("setPaths");
         owners("LinkFaults", "Isolation").write("setLinkChecks");
         owners("AddressRedirects").write("setRedirects");
         owners(

@@ -9,7 +9,6 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Observation;
-import io.quorumlb.node.core.balance.state.PoolCounts;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
@@ -22,8 +21,8 @@ import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.report.PoolReports;
 import io.quorumlb.node.core.report.ReportBuilder;
+import io.quorumlb.node.core.report.state.HandshakeReport;
 import io.quorumlb.node.core.report.state.NodeReport;
-import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -35,6 +34,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * Builds this node's own record: assigns a new version to each changed entry and creates a heartbeat for the whole
@@ -105,8 +106,10 @@ final class RecordPublisher {
     private OwnRecord next(SortedSet<Duration> stale) {
         NodeReport report = ReportBuilder.report(state, now);
         put(EntryKey.node(), new EntryContent.OfNode(report.withoutPoolsAndAges()));
-        pools(report.poolsById());
-        counts(state.balance().own());
+        IdMap<HandshakeReport> handshakes = state.paths().handshakes().reports();
+        putChanged(report.poolsById(), last.content().entries().pools(), EntryKey::pool, EntryContent.OfPool::new);
+        putChanged(state.balance().own(), last.counts(), EntryKey::counts, EntryContent.OfCounts::new);
+        putChanged(handshakes, last.handshakes(), EntryKey::handshakes, EntryContent.OfHandshakes::new);
         SortedMap<Duration, Duration> bounds = changedMembers();
         if (!stale.isEmpty()) {
             bounds.keySet().removeAll(stale);
@@ -139,6 +142,7 @@ final class RecordPublisher {
                 heartbeat.sequence(),
                 state.probes(),
                 state.balance().own(),
+                handshakes,
                 Optional.of(PoolReports.inputs(state, now)),
                 stale.isEmpty() ? last.pools() : state.cluster().model().pools(),
                 stale.isEmpty() ? boundsAtLastScan(bounds) : bounds,
@@ -161,17 +165,10 @@ final class RecordPublisher {
         return scanned;
     }
 
-    private void pools(IdMap<PoolReport> reports) {
-        for (int id : reports.changedSince(last.content().entries().pools())) {
-            PoolReport report = reports.get(id);
-            put(EntryKey.pool(id), report == null ? new EntryContent.Tombstone() : new EntryContent.OfPool(report));
-        }
-    }
-
-    private void counts(IdMap<PoolCounts> own) {
-        for (int id : own.changedSince(last.counts())) {
-            PoolCounts counts = own.get(id);
-            put(EntryKey.counts(id), counts == null ? new EntryContent.Tombstone() : new EntryContent.OfCounts(counts));
+    private <V> void putChanged(
+            IdMap<V> values, IdMap<V> published, IntFunction<EntryKey> key, Function<V, EntryContent> content) {
+        for (int id : values.changedSince(published)) {
+            put(key.apply(id), values.find(id).map(content).orElseGet(EntryContent.Tombstone::new));
         }
     }
 

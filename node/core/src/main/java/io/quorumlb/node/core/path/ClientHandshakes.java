@@ -10,6 +10,8 @@ import io.quorumlb.node.core.report.state.PathIds;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.ovs.connection.NatStatus;
+import io.quorumlb.ovs.connection.RetryCounts;
 import io.quorumlb.ovs.pipeline.counter.FlowCounterKey;
 import java.time.Duration;
 import java.util.Collections;
@@ -63,6 +65,17 @@ public final class ClientHandshakes {
                     ? 1
                     : PathRoutes.sources(model, member, step.settings().self()).size();
             evaluate(step, id, handshakes, sources, longInterval, onUnanswered);
+        });
+    }
+
+    /** Passes on the ID of each member that has refused or ignored a client since the last status of the retries. */
+    public static void onRetriesCounted(StepContext step, NatStatus status, IntConsumer onFailed) {
+        NatStatus before = step.datapath().sourceNat().protection().status().orElse(NatStatus.NONE);
+        status.totals().retries().forEach((member, counts) -> {
+            RetryCounts old = before.totals().retries().getOrDefault(member, RetryCounts.NONE);
+            if (counts.refused() > old.refused() || counts.unanswered() > old.unanswered()) {
+                onFailed.accept(member);
+            }
         });
     }
 
@@ -146,18 +159,24 @@ public final class ClientHandshakes {
                         .flatMap(listener -> pathId(model, listener, memberId))
                         .ifPresent(id -> paths.merge(id, new Handshakes(step.now, count, 0), Handshakes::plus));
             } else if (key instanceof FlowCounterKey.Accepted(int memberId, var reply)) {
-                model.listenersOn(reply.vip()).stream()
-                        .filter(listener -> listener.traffic().ports().first() == reply.port())
-                        .flatMap(listener -> pathId(model, listener, memberId).stream())
-                        .findFirst()
+                listenerOf(model, reply)
+                        .flatMap(listener -> pathId(model, listener, memberId))
                         .ifPresent(id -> paths.merge(id, new Handshakes(step.now, 0, count), Handshakes::plus));
             }
         });
         return paths;
     }
 
+    /** Returns the listener whose SYN-ACKs a counter counts. */
+    static Optional<Listener> listenerOf(Model model, FlowCounterKey.Reply reply) {
+        return model.listenersOn(reply.vip()).stream()
+                .filter(listener -> PathRoutes.hasOneTcpPort(listener)
+                        && listener.traffic().ports().first() == reply.port())
+                .findFirst();
+    }
+
     /** Returns the path that a listener's clients take to a member; empty if that gets no checks. */
-    private static Optional<Integer> pathId(Model model, Listener listener, int memberId) {
+    static Optional<Integer> pathId(Model model, Listener listener, int memberId) {
         return model.members()
                 .find(memberId)
                 .map(member -> PathRoutes.ports(model, member)

@@ -104,11 +104,16 @@ public final class PathRoutes {
 
     /** Returns a listener's TCP port on a member. A member need not listen on every port of a range, so that has none. */
     public static OptionalInt port(Listener listener, MemberKey member) {
-        return listener.traffic() instanceof Traffic.Ports(Protocol protocol, PortRange range, OptionalInt target)
-                        && protocol == Protocol.TCP
-                        && range.first() == range.last()
+        return hasOneTcpPort(listener) && listener.traffic() instanceof Traffic.Ports(var _, var _, OptionalInt target)
                 ? OptionalInt.of(target.orElse(member.port()))
                 : OptionalInt.empty();
+    }
+
+    /** Returns true if the listener is of the kind whose paths are checked and whose SYN-ACKs are counted. */
+    public static boolean hasOneTcpPort(Listener listener) {
+        return listener.traffic() instanceof Traffic.Ports(Protocol protocol, PortRange range, var _)
+                && protocol == Protocol.TCP
+                && range.first() == range.last();
     }
 
     /** Returns true if a path gets checks now. A confirmed ban is followed even while its member is down or drained. */

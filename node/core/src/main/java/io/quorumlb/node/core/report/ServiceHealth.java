@@ -3,6 +3,7 @@ package io.quorumlb.node.core.report;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.report.state.HandshakeCounts;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param sinceMillis the last change of the set of eligible members, in milliseconds since the epoch; 0 if unknown
  * @param vip the status of its VIP if that is an owned VIP
  * @param causes the origin of the reasons
+ * @param handshakes the outcomes of its clients' recent handshakes; empty if they are not counted
  */
 public record ServiceHealth(
         Listener listener,
@@ -31,11 +33,12 @@ public record ServiceHealth(
         List<String> notes,
         long sinceMillis,
         Optional<VipHealth> vip,
-        Causes causes) {
+        Causes causes,
+        Optional<HandshakeCounts> handshakes) {
     /** The status as clients experience it. */
     public enum State {
         SERVING,
-        /** Clients are served, but a member or a node is missing. */
+        /** Clients are served, but a member or a node is missing, or too many handshakes fail. */
         DEGRADED,
         /** No client is served. */
         DOWN,
@@ -68,6 +71,17 @@ public record ServiceHealth(
             int nodes,
             List<String> reasons,
             long sinceMillis) {
-        this(listener, state, serving, desired, nodes, reasons, List.of(), sinceMillis, Optional.empty(), Causes.NONE);
+        this(
+                listener,
+                state,
+                serving,
+                desired,
+                nodes,
+                reasons,
+                List.of(),
+                sinceMillis,
+                Optional.empty(),
+                Causes.NONE,
+                Optional.empty());
     }
 }

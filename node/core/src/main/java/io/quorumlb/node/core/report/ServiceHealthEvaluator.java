@@ -22,6 +22,7 @@ import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.report.ServiceHealth.Causes;
 import io.quorumlb.node.core.report.ServiceHealth.State;
+import io.quorumlb.node.core.report.state.HandshakeReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public final class ServiceHealthEvaluator {
     private final UnobservedMembers unobserved;
     private final UntriedVips untriedVips;
     private final PathProblems paths;
+    private final ListenerHandshakes handshakes;
     private final ForwardingNodes forwarding;
     private final VipHealthEvaluator vips;
     private final SortedMap<Integer, PoolSummary> pools = new TreeMap<>();
@@ -78,6 +80,7 @@ public final class ServiceHealthEvaluator {
         this.unobserved = new UnobservedMembers(state, now);
         this.untriedVips = new UntriedVips(state, now);
         this.paths = new PathProblems(state);
+        this.handshakes = new ListenerHandshakes(state, state.settings().forwarders(), now);
         this.forwarding = ForwardingNodes.of(state, now);
         this.vips = new VipHealthEvaluator(state, now);
     }
@@ -122,6 +125,8 @@ public final class ServiceHealthEvaluator {
             reasons.addFirst(path.get().reason());
             found = path.get().servesNobody() ? State.DOWN : State.DEGRADED;
         }
+        Optional<HandshakeReport> clients = handshakes.of(listener);
+        found = withHandshakes(found, clients.orElse(HandshakeReport.NONE), discardsAll(listener, pool), reasons);
         notes.addAll(pool.excluded);
         // The last members keep serving, so this does not change the state. It can explain a missing member.
         DiscoveryProblems.of(cluster, listener.poolId()).ifPresent(found == State.SERVING ? notes::add : reasons::add);
@@ -140,7 +145,33 @@ public final class ServiceHealthEvaluator {
                 notes,
                 pool.sinceMillis,
                 vip,
-                causes);
+                causes,
+                clients.map(HandshakeReport::counts));
+    }
+
+    /** The clients' handshakes outrank what the checks predict. */
+    private static State withHandshakes(
+            State predicted, HandshakeReport clients, boolean discardsAll, List<String> reasons) {
+        boolean accepting = predicted == State.DOWN && clients.accepting() && !discardsAll;
+        if (!accepting && (predicted == State.DOWN || predicted == State.IDLE)) {
+            return predicted;
+        }
+        if (clients.counts().areFailing()) {
+            reasons.add(ListenerHandshakes.describeFailures(clients.counts()));
+            return State.DEGRADED;
+        }
+        if (accepting) {
+            reasons.add("the clients' handshakes succeed nevertheless");
+            return State.DEGRADED;
+        }
+        return predicted;
+    }
+
+    /** Returns true if no new handshake reaches a member, whatever the last ones did. */
+    private boolean discardsAll(Listener listener, PoolSummary pool) {
+        return (pool.serving == 0 || cluster.empty(listener.poolId()))
+                && !(listener.whenEmpty() instanceof EmptyPolicy.FailOpen)
+                && !fallbackServes(listener);
     }
 
     /** Returns the nodes to which clients send: the owner of an owned VIP, and otherwise all that forward. */

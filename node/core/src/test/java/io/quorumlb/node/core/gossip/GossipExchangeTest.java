@@ -188,6 +188,7 @@ class GossipExchangeTest {
                 own.sequence(),
                 own.probes(),
                 own.counts(),
+                own.handshakes(),
                 own.reportInputs(),
                 own.pools(),
                 own.bounds(),

@@ -143,7 +143,10 @@ public final class ServiceSearch {
 
     private static ServiceStatus withTraffic(ServiceStatus port, Map<String, TrafficStats> figures) {
         TrafficStats traffic = figures.get(port.getListener().getName());
-        return traffic == null ? port : port.toBuilder().setTraffic(traffic).build();
+        return (traffic == null
+                        ? port.toBuilder().clearHandshakes()
+                        : port.toBuilder().setTraffic(traffic))
+                .build();
     }
 
     private Listener listener(ServiceStatus port) {

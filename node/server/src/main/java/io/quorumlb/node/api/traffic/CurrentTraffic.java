@@ -7,9 +7,12 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.NodeNames;
+import io.quorumlb.node.core.report.ListenerHandshakes;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.traffic.Figure;
 import io.quorumlb.node.traffic.TrafficSum;
+import io.quorumlb.node.wire.HandshakesCodec;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.GetNodeStatusResponse;
 import io.quorumlb.proto.v1.GetTrafficRequest;
@@ -37,7 +40,8 @@ public final class CurrentTraffic {
     private CurrentTraffic() {}
 
     /** Returns the traffic of the requested services. */
-    public static GetTrafficResponse get(NodeState state, GetTrafficRequest request, NodeReports all) {
+    public static GetTrafficResponse get(
+            NodeState state, GetTrafficRequest request, NodeReports all, MonotonicTime now) {
         if (request.getServicesCount() > NAMES_MAX) {
             throw ApiErrors.invalid(
                     "services",
@@ -51,6 +55,8 @@ public final class CurrentTraffic {
                 : all.only(NodeNames.find(
                         "node", request.getNode(), state.settings().nodes()));
         GetTrafficResponse.Builder response = withoutMembers(state, selection, reports);
+        addHandshakes(
+                response, state, new ListenerHandshakes(state, reports.reports().keySet(), now));
         if (request.getIncludeMembers()) {
             addMembers(response, selection, reports);
         }
@@ -75,6 +81,17 @@ public final class CurrentTraffic {
                             selection.figures(state.cluster().poolsReachedBy(listener)))));
         }
         return response;
+    }
+
+    private static void addHandshakes(
+            GetTrafficResponse.Builder response, NodeState state, ListenerHandshakes handshakes) {
+        for (ServiceTraffic.Builder service : response.getServicesBuilderList()) {
+            state.cluster()
+                    .model()
+                    .listener(service.getService())
+                    .flatMap(handshakes::of)
+                    .ifPresent(report -> service.setHandshakes(HandshakesCodec.toWire(report.counts())));
+        }
     }
 
     private static void addMembers(
@@ -124,6 +141,8 @@ public final class CurrentTraffic {
             if (listener != null) {
                 service.setTraffic(
                         reports.toWire(sum, selection.figures(state.cluster().poolsReachedBy(listener))));
+            } else {
+                service.clearHandshakes();
             }
         }
         return response.build();

@@ -2,6 +2,7 @@ package io.quorumlb.node.core.gossip.state;
 
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.node.core.balance.state.PoolCounts;
+import io.quorumlb.node.core.report.state.HandshakeReport;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.PoolReport;
 import java.time.Duration;
@@ -30,6 +31,9 @@ public sealed interface EntryContent {
 
     /** The node's count of the open connections of one pool. */
     record OfCounts(PoolCounts counts) implements EntryContent {}
+
+    /** The node's report on the handshakes of one listener. */
+    record OfHandshakes(HandshakeReport report) implements EntryContent {}
 
     /** Marks an entry that the owner has removed. */
     record Tombstone() implements EntryContent {}

@@ -5,9 +5,9 @@ import java.util.Comparator;
 /**
  * The key of one entry of a node's record.
  *
- * @param kind {@link #NODE}, {@link #POOL}, {@link #MEMBER} or {@link #COUNTS}; a later version may add kinds, which this one stores and
+ * @param kind {@link #NODE}, {@link #POOL}, {@link #MEMBER}, {@link #COUNTS} or {@link #HANDSHAKES}; a later version may add kinds, which this one stores and
  *     relays
- * @param id the ID of the pool or member; 0 for the node itself
+ * @param id the ID of the pool, member or listener; 0 for the node itself
  */
 public record EntryKey(int kind, int id) implements Comparable<EntryKey> {
     /** The node's own report. */
@@ -18,6 +18,8 @@ public record EntryKey(int kind, int id) implements Comparable<EntryKey> {
     public static final int MEMBER = 3;
     /** The open connections of a pool's members. */
     public static final int COUNTS = 4;
+    /** The outcomes of a listener's handshakes. */
+    public static final int HANDSHAKES = 5;
 
     private static final Comparator<EntryKey> ORDER =
             Comparator.comparingInt(EntryKey::kind).thenComparingInt(EntryKey::id);
@@ -43,6 +45,15 @@ public record EntryKey(int kind, int id) implements Comparable<EntryKey> {
 
     public static EntryKey counts(int poolId) {
         return new EntryKey(COUNTS, poolId);
+    }
+
+    public static EntryKey handshakes(int listenerId) {
+        return new EntryKey(HANDSHAKES, listenerId);
+    }
+
+    /** Returns true if the entry has figures of traffic, which change often and call for no action at once. */
+    public boolean isOfTraffic() {
+        return kind == COUNTS || kind == HANDSHAKES;
     }
 
     @Override

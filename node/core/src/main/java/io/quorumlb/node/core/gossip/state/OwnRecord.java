@@ -4,6 +4,7 @@ import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.balance.state.PoolCounts;
 import io.quorumlb.node.core.health.state.MemberProbe;
+import io.quorumlb.node.core.report.state.HandshakeReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * @param sequence the sequence number of the last heartbeat
  * @param probes the probe states that the record reflects
  * @param counts the connection counts that it reflects, by pool ID
+ * @param handshakes the reports on handshakes that it reflects, by listener ID
  * @param reportInputs the inputs of its pool reports; empty before the first
  * @param pools the pools at the last full scan
  * @param bounds the maximum observation ages as of {@code boundsAt}, by probe interval; later intervals are backdated
@@ -30,6 +32,7 @@ public record OwnRecord(
         long sequence,
         IdMap<MemberProbe> probes,
         IdMap<PoolCounts> counts,
+        IdMap<HandshakeReport> handshakes,
         Optional<PoolReportInputs> reportInputs,
         IdMap<Pool> pools,
         SortedMap<Duration, Duration> bounds,
@@ -40,6 +43,7 @@ public record OwnRecord(
         return new OwnRecord(
                 new VersionedRecord(incarnation, 0, 0, RecordEntries.NONE),
                 0,
+                IdMap.empty(),
                 IdMap.empty(),
                 IdMap.empty(),
                 Optional.empty(),
@@ -57,6 +61,7 @@ public record OwnRecord(
                 sequence,
                 probes,
                 counts,
+                handshakes,
                 reportInputs,
                 pools,
                 bounds,

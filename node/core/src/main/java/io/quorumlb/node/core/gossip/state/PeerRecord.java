@@ -3,6 +3,7 @@ package io.quorumlb.node.core.gossip.state;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.node.core.balance.state.PoolCounts;
+import io.quorumlb.node.core.report.state.HandshakeReport;
 import io.quorumlb.node.core.report.state.NodeRecord;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -73,7 +74,7 @@ public record PeerRecord(
         boolean membersOnly = delta.incarnation() == content.incarnation()
                 && delta.entries().stream()
                         .allMatch(entry -> entry.key().kind() == EntryKey.MEMBER
-                                || entry.key().kind() == EntryKey.COUNTS);
+                                || entry.key().isOfTraffic());
         return new PeerRecord(next, membersOnly ? report : next.report(), latest, covering, via, requestAt, requests)
                 .withCoveringHeartbeat();
     }
@@ -120,6 +121,13 @@ public record PeerRecord(
         return content.entries()
                 .get(EntryKey.counts(poolId))
                 .map(entry -> entry.content() instanceof EntryContent.OfCounts(PoolCounts counts) ? counts : null);
+    }
+
+    /** Returns the owner's report on a listener's handshakes; empty if it has seen none lately. */
+    public Optional<HandshakeReport> handshakes(int listenerId) {
+        return content.entries()
+                .get(EntryKey.handshakes(listenerId))
+                .map(entry -> entry.content() instanceof EntryContent.OfHandshakes(var handshakes) ? handshakes : null);
     }
 
     /** Returns the owner's observation of a member, with its current age. */

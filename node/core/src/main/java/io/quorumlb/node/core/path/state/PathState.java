@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The state of the path checks and the echo rounds.
+ * The state of the path checks, the echo rounds and the clients' handshakes.
  *
  * @param histories by {@linkplain PathIds ID}, the paths that have had a check
  * @param links by name
@@ -20,14 +20,16 @@ public record PathState(
         IdMap<PathHistory> histories,
         PathSchedule schedule,
         SortedMap<String, LinkQuality> links,
-        FreshCheckState fresh)
+        FreshCheckState fresh,
+        HandshakeState handshakes)
         implements PathStateBuilder.With {
     public PathState {
         links = Collections.unmodifiableSortedMap(links);
     }
 
     public static PathState initial() {
-        return new PathState(IdMap.empty(), PathSchedule.initial(), new TreeMap<>(), FreshCheckState.NONE);
+        return new PathState(
+                IdMap.empty(), PathSchedule.initial(), new TreeMap<>(), FreshCheckState.NONE, HandshakeState.NONE);
     }
 
     public PathState withHistory(int id, PathHistory path) {
