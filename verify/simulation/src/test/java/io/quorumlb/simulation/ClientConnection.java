@@ -77,7 +77,7 @@ final class ClientConnection {
         /** It exceeds the MTU of a port. */
         record TooLarge(SimPorts.Port from, SimPorts.Port to) implements Fate {}
 
-        /** The server's firewall drops or rejects its source address. */
+        /** The server's firewall drops or rejects its source address, by a ban or a rate limit. */
         record Banned(SimBans.Rule rule) implements Fate {}
 
         /** One end would reset the connection. */
@@ -186,8 +186,7 @@ final class ClientConnection {
     }
 
     private Optional<NodeId> sourceNode() {
-        IpAddress source = socket.orElseThrow().peer;
-        return world.latest().model().segmentOf(source).flatMap(segment -> segment.nodeWith(source));
+        return world.bans.nodeWith(socket.orElseThrow().peer);
     }
 
     boolean hasSourceAddressIn(ClusterState state) {
@@ -245,6 +244,8 @@ final class ClientConnection {
         return world.bans
                 .find(host(), socket.orElseThrow().peer)
                 .filter(rule -> rule.hitsEstablished() || !answered || flags == SYN)
+                .or(() -> socket.filter(_ -> flags == SYN && world.reaches(translator(), host()))
+                        .flatMap(world.synLimits::onSyn))
                 .map(Fate.Banned::new);
     }
 

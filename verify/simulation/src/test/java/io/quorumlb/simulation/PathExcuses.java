@@ -38,6 +38,15 @@ final class PathExcuses {
                     ? Optional.of(Excuse.NO_BETTER_PATH)
                     : unlessRerouted(REROUTE_MAX, world.ports::isSound);
         }
+        // A rate limit would follow the VIP to any node.
+        if (world.synLimits.isLimited(connection.host())
+                && world.bans
+                        .find(
+                                connection.host(),
+                                connection.socket().orElseThrow().peer())
+                        .isEmpty()) {
+            return Optional.of(Excuse.NO_BETTER_PATH);
+        }
         // A connection keeps its source address, and so does a UDP flow from its first datagram on.
         if (established
                 || (!connection.isTcp()

@@ -80,6 +80,24 @@ class PathModelTest {
                         && FlowCounterKey.of(installed.flow()).contains(new FlowCounterKey.Opened(listener, 0))));
     }
 
+    @Test
+    void rateLimitCountsPathChecksAndClientsButNotProbes() {
+        var _ = world.begin("server-limited be1 1 1 reject-new");
+        assertEquals(List.of(Outcome.ACCEPTED, Outcome.REJECTED), List.of(check(), check()));
+        var client = new ClientConnection.Socket(
+                1,
+                SimTopology.gateway(n1.id, LINK),
+                2_000,
+                world.topology.key(1).address(),
+                80);
+        assertTrue(world.synLimits.onSyn(client).isPresent());
+
+        world.run(Duration.ofSeconds(1));
+        assertTrue(world.synLimits.onSyn(client).isEmpty());
+        assertTrue(world.synLimits.onSyn(client).isEmpty(), "a repeated SYN is not new");
+        assertEquals(Outcome.REJECTED, check());
+    }
+
     private <T> T during(String step, Supplier<T> observation) {
         RunningStep running = world.begin(step);
         T observed = observation.get();

@@ -23,6 +23,17 @@ final class PathSteps {
     private static final Parameter MTU = Parameter.of("mtu", List.of(576, 1400, 1496));
     private static final Duration FLOOD_PERIOD = Duration.ofMillis(100);
 
+    /** The clients send each member about five SYNs in 4 s, and each node's probes four. */
+    static final StepKind SERVER_LIMITED = STATE.of(
+                    "server-limited",
+                    PathSteps::limitSyns,
+                    HOST,
+                    Parameter.of("syns", List.of(1, 2, 5)),
+                    Parameter.of("seconds", List.of(1, 4)),
+                    Parameter.of("rule", List.of(SimBans.Rule.DROP_NEW, SimBans.Rule.REJECT_NEW)))
+            .where(world -> world.network().modes().contains(Forwarding.SOURCE_NAT))
+            .times(0);
+
     static final List<StepKind> ALL = List.of(
             FAULT.of("ban", PathSteps::ban, BANNED, HOSTS, RULE)
                     .where(world ->
@@ -40,7 +51,8 @@ final class PathSteps {
             STATE.of(
                     "saturated",
                     step -> step.ids(0).forEach(node -> step.atEnd(step.world.nodeLoad.saturate(node))),
-                    NODES));
+                    NODES),
+            SERVER_LIMITED);
 
     private PathSteps() {}
 
@@ -54,6 +66,12 @@ final class PathSteps {
     private static void ban(RunningStep step) {
         IntPredicate hosts = step.word(1).equals(Parameter.ALL) ? _ -> true : host -> host == step.host(1);
         step.atEnd(step.world.bans.add(new SimBans.Ban(step.ids(0), hosts, step.constant(2, SimBans.Rule.class))));
+    }
+
+    private static void limitSyns(RunningStep step) {
+        Duration period = Duration.ofSeconds(step.number(2));
+        step.atEnd(
+                step.world.synLimits.add(step.host(0), step.number(1), period, step.constant(3, SimBans.Rule.class)));
     }
 
     private static List<Port> nodePorts(RunningStep step) {

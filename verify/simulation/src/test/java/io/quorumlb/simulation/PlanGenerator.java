@@ -17,6 +17,7 @@ final class PlanGenerator {
     private static final int FIRST_STEP_MILLIS = 1_500;
     private static final int KINDS_PER_GROUP_MAX = 4;
     private static final int DISTURBED_OPERATIONS = 3;
+    private static final int RATE_LIMITED_PERCENT = 15;
 
     private final SeededRandom dice;
     private final WorldSettings world;
@@ -71,11 +72,7 @@ final class PlanGenerator {
         List<PlanStep> steps = new ArrayList<>();
         while (!unplaced.isEmpty()) {
             StepKind kind = unplaced.remove(dice.below(unplaced.size()));
-            steps.add(new PlanStep(
-                    drawTime(steps, period),
-                    kind,
-                    kind.parameters().stream().map(this::drawArgument).toList(),
-                    drawLength(kind.type())));
+            steps.add(drawStep(kind, steps, period));
         }
         boolean onNodes = dice.percent(60);
         for (int count = 0; !crowded && count < DISTURBED_OPERATIONS; count++) {
@@ -84,7 +81,19 @@ final class PlanGenerator {
                             ? drawDisturbed(ClusterSteps.ALL, NodeSteps.ALL, period)
                             : drawDisturbed(MemberSteps.ALL, HostSteps.ALL, period));
         }
+        // Its group is only in crowded plans, whose faults of nodes excuse most failed handshakes.
+        if (PathSteps.SERVER_LIMITED.exists().test(world) && dice.percent(RATE_LIMITED_PERCENT)) {
+            steps.add(drawStep(PathSteps.SERVER_LIMITED, steps, period));
+        }
         return steps;
+    }
+
+    private PlanStep drawStep(StepKind kind, List<PlanStep> earlier, long period) {
+        return new PlanStep(
+                drawTime(earlier, period),
+                kind,
+                kind.parameters().stream().map(this::drawArgument).toList(),
+                drawLength(kind.type()));
     }
 
     /** Draws an operation that spans a whole fault of its member, or of the node that has the traffic meanwhile. */

@@ -3,6 +3,7 @@ package io.quorumlb.simulation;
 import io.quorumlb.simulation.Minimum.ConnectionShare;
 import io.quorumlb.simulation.Minimum.PerRun;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The presets of {@link PlanGenerator}. Each fixes some traits or kinds of steps, and leaves the rest to the seed. */
 enum Profile {
@@ -12,6 +13,8 @@ enum Profile {
     CONNECTIONS,
     /** Source NAT with distant clients and members. */
     DISTANT,
+    /** Source NAT with members that refuse, ignore and limit SYNs. */
+    RETRIES,
     PRIMARY,
     TUNNELS,
     POWER_LOSS,
@@ -38,7 +41,7 @@ enum Profile {
 
     List<Trait> traits() {
         return switch (this) {
-            case ANY, DEFAULTS, LARGE, MEMBERSHIP -> List.of();
+            case ANY, DEFAULTS, RETRIES, LARGE, MEMBERSHIP -> List.of();
             case CONNECTIONS -> List.of(Trait.UDP, Trait.SPARE_POOL, Trait.SHORT_TIMEOUTS, Trait.THEN_IDLE);
             case DISTANT -> List.of(Trait.DISTANT);
             case PRIMARY -> List.of(Trait.SINGLE_PRIMARY);
@@ -58,14 +61,20 @@ enum Profile {
 
     /** Returns the traits that its worlds never have. */
     List<Trait> excludedTraits() {
-        return this == DEFAULTS || this == DISTANT
-                ? List.of(Trait.DEDICATED, Trait.DIRECT, Trait.TUNNEL, Trait.MODE_CHANGES)
-                : List.of();
+        List<Trait> otherModes = List.of(Trait.DEDICATED, Trait.DIRECT, Trait.TUNNEL, Trait.MODE_CHANGES);
+        return switch (this) {
+            case DEFAULTS, DISTANT -> otherModes;
+            case RETRIES ->
+                Stream.concat(otherModes.stream(), Stream.of(Trait.SINGLE_PRIMARY, Trait.AFFINITY, Trait.OLD_NODES))
+                        .toList();
+            default -> List.of();
+        };
     }
 
     List<String> steps() {
         return switch (this) {
             case CONNECTIONS -> List.of("drain", "weight", "switch-pool");
+            case RETRIES -> List.of("server-stopped", "server-silent", "server-limited");
             case PRIMARY -> List.of("promote");
             case POWER_LOSS -> List.of("power-loss-during-write", "weight");
             case WEIGHTS -> List.of("reports-weight", "misreads-weights");
@@ -85,6 +94,7 @@ enum Profile {
             case ANY, DEFAULTS, WITNESS, LARGE, NODE_MEMBERS, UPGRADE -> new PerRun(Measure.FAILOVERS, 0.3);
             case CONNECTIONS -> new PerRun(Measure.OUTLIVED_SLOT, 5);
             case DISTANT -> new PerRun(Measure.SLOW_HANDSHAKES, 10);
+            case RETRIES -> new PerRun(Measure.RETRIED_HANDSHAKES, 1);
             case PRIMARY -> new PerRun(Measure.FORMER_PRIMARY, 1);
             case TUNNELS -> new PerRun(Measure.OVERFLOW_PACKETS, 20);
             case POWER_LOSS -> new PerRun(Measure.LOSSY_CRASHES, 0.25);

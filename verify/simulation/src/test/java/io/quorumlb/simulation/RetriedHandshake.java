@@ -128,7 +128,9 @@ final class RetriedHandshake {
     private void onTrial(SimNode from, Socket socket) {
         int host = socket.host();
         var monitor = world.settings.monitor();
-        Optional<SimBans.Rule> ban = world.bans.find(host, socket.peer());
+        Optional<SimBans.Rule> ban = world.bans
+                .find(host, socket.peer())
+                .or(() -> world.reaches(from, host) ? world.synLimits.onSyn(socket) : Optional.empty());
         Duration delay = MEMBER_DELAY.plus(Distance.ofMember(world, host).roundTrip(jitter));
         if (world.reaches(from, host) && ban.isEmpty() && world.hosts.accepts(from.id, host, monitor)) {
             offers.put(new Offer(from.id, connection.memberSequence(socket)), socket);
@@ -209,8 +211,21 @@ final class RetriedHandshake {
     private boolean isCovered() {
         long since = openedAt - FaultRecorder.INSTALLATION.toNanos();
         return connection.hasOneHandshake()
-                && world.faults.isUndisturbedSince(since)
+                && (world.faults.isUndisturbedSince(since) || isAtSurvivorSince(since))
                 && world.timeline.commitsSince(since).values().stream()
                         .noneMatch(state -> OutageExcuses.forwardsDifferently(state, world.latest()));
+    }
+
+    /** Returns true if all other faults are nodes that have long been switched off. Retries need no quorum. */
+    private boolean isAtSurvivorSince(long time) {
+        SimNode node = connection.translator();
+        return !world.timeline.since(Condition.OfCluster.FAULT_CHANGES, time - FaultRecorder.RECOVERY.toNanos())
+                && world.faults.troubledSince(time).stream()
+                        .noneMatch(other -> other == node || other.running() || other.ovs.forwards())
+                && connection
+                        .socket()
+                        .flatMap(socket ->
+                                new SimRoutes(world).neighbour(world.topology.segmentOf(socket.host()), socket.peer()))
+                        .equals(Optional.of(node));
     }
 }

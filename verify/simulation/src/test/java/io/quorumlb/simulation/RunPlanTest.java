@@ -3,6 +3,7 @@ package io.quorumlb.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.net.Forwarding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the text of plans, their generator and the shrinker. */
 class RunPlanTest {
@@ -43,6 +46,18 @@ class RunPlanTest {
         assertEquals(List.of(), kinds);
         assertEquals(List.of(), traits);
         assertTrue(DRAWN.stream().flatMap(plan -> plan.steps().stream()).anyMatch(PlanStep::lasts));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ANY", "DISTANT"})
+    void sourceNatMeetsRefusingSilentAndLimitedMembers(Profile profile) {
+        List<String> drawn = LongStream.range(0, 100)
+                .mapToObj(profile::draw)
+                .filter(plan -> plan.world().network().modes().equals(List.of(Forwarding.SOURCE_NAT)))
+                .flatMap(plan -> plan.steps().stream())
+                .map(step -> step.kind().name())
+                .toList();
+        assertTrue(drawn.containsAll(Profile.RETRIES.steps()), drawn::toString);
     }
 
     @Test

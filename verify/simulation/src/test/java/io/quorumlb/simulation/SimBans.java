@@ -52,13 +52,12 @@ final class SimBans {
 
     /** Returns the strictest rule of a host against an address. */
     Optional<Rule> find(int host, IpAddress source) {
-        return bans.isEmpty()
-                ? Optional.empty()
-                : world.latest()
-                        .model()
-                        .segmentOf(source)
-                        .flatMap(segment -> segment.nodeWith(source))
-                        .flatMap(node -> find(host, node));
+        return bans.isEmpty() ? Optional.empty() : nodeWith(source).flatMap(node -> find(host, node));
+    }
+
+    /** Returns the node that has a source address. */
+    Optional<NodeId> nodeWith(IpAddress source) {
+        return world.latest().model().segmentOf(source).flatMap(segment -> segment.nodeWith(source));
     }
 
     /** Returns the strictest rule of a host against the source addresses of a node. */

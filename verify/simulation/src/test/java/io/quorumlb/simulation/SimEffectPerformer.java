@@ -217,7 +217,11 @@ final class SimEffectPerformer {
                 ? node.isWitness() || node.ovs.carriesOwnTraffic(world.topology.segmentOf(host))
                 : !reached.isEmpty();
         MemberHosts.Answer found = carried && (!world.topology.isRouted(host) || world.lan.reachesRouter(node.id))
-                ? world.ports.probe(node.id, host, target.monitor(), world.hosts.probe(node.id, host, target))
+                ? world.synLimits.probe(
+                        node.id,
+                        host,
+                        target.monitor(),
+                        world.ports.probe(node.id, host, target.monitor(), world.hosts.probe(node.id, host, target)))
                 : MemberHosts.timeout(target.monitor());
         ProbeResult result = found.result()
                 .withReportedWeight(world.weights.read(node.id, host, target.monitor()))

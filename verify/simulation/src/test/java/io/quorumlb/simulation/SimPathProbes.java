@@ -64,7 +64,8 @@ final class SimPathProbes {
                 || time.compareTo(check.timeout()) >= 0) {
             return check.ended(PathCheck.Outcome.TIMED_OUT);
         }
-        Optional<SimBans.Rule> ban = world.bans.find(host, check.source());
+        Optional<SimBans.Rule> ban =
+                world.bans.find(host, check.source()).or(() -> world.synLimits.onSyn(host, check.source()));
         if (ban.isPresent() && !ban.get().rejects()) {
             return check.ended(PathCheck.Outcome.TIMED_OUT);
         }

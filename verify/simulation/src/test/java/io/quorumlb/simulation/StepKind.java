@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * A fault or an operation that a plan can name.
  *
- * @param weight its relative frequency in drawn plans; 0 if only written plans have it
+ * @param weight its relative frequency in drawn plans; 0 if only written plans have it, or the generator names it
  * @param exists tells whether it makes sense in a world
  * @param action starts it, and registers its end with {@link RunningStep#atEnd}
  */

@@ -46,6 +46,7 @@ final class World {
     final MemberHosts hosts;
     final SimPorts ports;
     final SimBans bans = new SimBans(this);
+    final SimSynLimits synLimits = new SimSynLimits(this);
     final SimNodeLoad nodeLoad;
     final ArpOracle arp = new ArpOracle(this);
     final ReportingHosts weights;
