@@ -45,6 +45,10 @@ final class BreakCauses {
 
     private static final Set<Kind> KILLS = EnumSet.of(Kind.KILL_MEMBER, Kind.FLAP_MEMBER);
 
+    /** The member's kernel still responds, so its host stays reachable. */
+    private static final Set<Kind> HOST_RESPONDS =
+            EnumSet.of(Kind.KILL_MEMBER, Kind.FLAP_MEMBER, Kind.PAUSE_MEMBER, Kind.HANG_MEMBER, Kind.LIMIT_MEMBER);
+
     /** The faults that keep a controller from copying its switch's source NAT connections in time. */
     private static final Set<Kind> NO_COPIES = EnumSet.of(
             Kind.KILL_CONTROLLER,
@@ -101,8 +105,7 @@ final class BreakCauses {
         if (KILLS.contains(fault.kind())) {
             add("member killed", List.of(fault.down()), fault.host(), origin, _ -> true);
         }
-        // The kernel of a paused or killed server still responds, so its host stays reachable.
-        boolean silent = fault.kind() != Kind.PAUSE_MEMBER && !KILLS.contains(fault.kind());
+        boolean silent = !HOST_RESPONDS.contains(fault.kind());
         if (silent && service.during(fault.down()).stream().anyMatch(settings -> !settings.accepts(fault.host()))) {
             // A drained or deleted member has no slots, so the release of its connections may show in no generation.
             add("host unreachable", List.of(fault.down().widen(0, EVIDENCE)), fault.host(), origin, _ -> true);

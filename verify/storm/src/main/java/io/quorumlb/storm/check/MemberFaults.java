@@ -110,6 +110,7 @@ final class MemberFaults {
     /** Returns true if the health checks need not remove the host during this fault. */
     boolean isUndetectable(Fault fault) {
         return fault.kind() == Kind.SLOW_MEMBER_LINK
+                || fault.kind() == Kind.LIMIT_MEMBER
                 || service.during(fault.down()).stream()
                         .anyMatch(settings -> settings.heldUp().contains(fault.host())
                                 || settings.pools().stream()

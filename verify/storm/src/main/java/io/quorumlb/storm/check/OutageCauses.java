@@ -31,6 +31,7 @@ final class OutageCauses {
     private final List<Cause> forNew = new ArrayList<>();
     private final List<Cause> forEstablished = new ArrayList<>();
     private final BreakCauses breaks;
+    private final Handshakes handshakes;
     private final List<Impairment> lostControllers;
 
     OutageCauses(
@@ -45,6 +46,7 @@ final class OutageCauses {
         this.service = service;
         this.members = members;
         this.paths = paths;
+        handshakes = new Handshakes(service, members, paths, run);
         members.all().forEach(this::addMemberFault);
         primaries.outages().forEach(this::addForAll);
         lostControllers = run.nodes.of(NodeFaults.CONTROLLER_LOST).stream()
@@ -101,7 +103,10 @@ final class OutageCauses {
                     .map(fault.down()::intersect)
                     .toList();
         }
-        unserved.forEach(span -> forEstablished.add(new Cause("member fault", span, fault.host(), episode.began())));
+        if (fault.kind() != Kind.LIMIT_MEMBER) {
+            unserved.forEach(
+                    span -> forEstablished.add(new Cause("member fault", span, fault.host(), episode.began())));
+        }
         undetected.stream()
                 .filter(span -> !span.isEmpty() && getsNewConnections(fault.host(), span))
                 .forEach(span -> forNew.add(new Cause("member fault", span, fault.host(), episode.began())));
@@ -225,6 +230,9 @@ final class OutageCauses {
 
     /** Returns the causes that could apply to a loss at some time. */
     Stream<Cause> candidates(Loss loss) {
+        if (loss.isNew() && handshakes.missedRetry(loss.connection(), forNew)) {
+            return forNew.stream().filter(cause -> cause.host().isEmpty());
+        }
         if (loss.isNew()) {
             return reusesReleasedPort(loss)
                     ? Stream.concat(forNew.stream(), withoutController("released flow"))

@@ -40,6 +40,8 @@ public record Disruption(long at, int id, Phase phase, Kind kind, List<String> t
         KILL_MEMBER,
         FLAP_MEMBER,
         PAUSE_MEMBER,
+        HANG_MEMBER,
+        LIMIT_MEMBER,
         UNPLUG_MEMBER,
         CHANGE_MAC,
         /** {@code slow-link} of a member. */

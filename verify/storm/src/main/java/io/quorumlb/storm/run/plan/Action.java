@@ -12,6 +12,8 @@ public enum Action {
     MASS_FAILURE("mass-failure", Kind.KILL_MEMBER, Targets.MEMBERS, Timing.HELD, Part.PROCESSES),
     FLAP_MEMBER("flap-member", Kind.FLAP_MEMBER, Targets.MEMBER, Timing.HELD, Part.PROCESSES),
     PAUSE_MEMBER("pause-member", Kind.PAUSE_MEMBER, Targets.MEMBER, Timing.HELD, Part.ofContainer()),
+    HANG_MEMBER("hang-member", Kind.HANG_MEMBER, Targets.MEMBER, Timing.HELD, Part.PROCESSES),
+    LIMIT_MEMBER("limit-member", Kind.LIMIT_MEMBER, Targets.MEMBER, Timing.HELD, Part.SYN_FILTER),
     UNPLUG_MEMBER("unplug-member", Kind.UNPLUG_MEMBER, Targets.MEMBER, Timing.HELD, Part.LINK),
     CHANGE_MAC("change-mac", Kind.CHANGE_MAC, Targets.MEMBER, Timing.HELD, Part.MAC),
     SLOW_MEMBER_LINK("slow-link", Kind.SLOW_MEMBER_LINK, Targets.MEMBER, Timing.HELD, Part.LINK),

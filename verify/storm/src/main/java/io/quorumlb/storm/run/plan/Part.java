@@ -16,6 +16,7 @@ enum Part {
     PARTITION_FILTER,
     PROBE_FILTER,
     GOSSIP_FILTER,
+    SYN_FILTER,
     BGP_SESSIONS,
     /** A node's certificate files, which are missing during a renewal. */
     KEYS,

@@ -191,6 +191,7 @@ public final class Planner {
 
     private List<String> options(Action action) {
         return switch (action) {
+            case LIMIT_MEMBER -> List.of(dice.pick(List.of("drop", "reset")));
             case PARTITION_CONTROL -> List.of("control", direction());
             case PARTITION_LOG -> List.of("log", direction());
             case PARTITION_CLIENT -> List.of("client", direction());

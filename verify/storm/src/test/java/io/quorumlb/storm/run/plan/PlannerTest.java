@@ -29,7 +29,7 @@ final class PlannerTest {
 
     /** The checker has no rules for the harm that these partial and shared faults may do. */
     private static final Set<String> NOT_DRAWN =
-            Set.of("ban-address", "flap-link", "hang-member", "lossy-port", "reboot-switch", "small-mtu");
+            Set.of("ban-address", "flap-link", "lossy-port", "reboot-switch", "small-mtu");
 
     private static Plan plan(long seed, Layout layout, int minutes) {
         return Planner.plan(seed, layout, layout.modes(), Duration.ofMinutes(minutes));
@@ -49,7 +49,7 @@ final class PlannerTest {
     @Test
     void seedGivesTheSamePlanInEveryProcess() {
         assertEquals("""
-                seed 1, layout bgp: 3 rounds in about 3:21
+                seed 1, layout bgp: 3 rounds in about 3:17
                 pool storm-nat at 10.99.0.70, on failure drain
                 pool storm-source_nat at 10.99.0.71, on failure drain
                 pool storm-direct at 10.99.0.72, on failure reset
@@ -58,17 +58,19 @@ final class PlannerTest {
                 pool storm-affinity at 10.99.0.78, on failure reset
                 pool storm-least_connections at fd00:99::79, on failure reset
                 round 1 at 0:00
-                  + 0.0 s  reboot-node n2 16
-                  + 2.2 s  partition n2 client both 16
-                  + 3.2 s  mass-failure be1 be2 be3 be4 12
-                  + 7.7 s  slow-link be2 6
-                round 2 at 0:55
-                  + 0.0 s  pause-member be3 8
-                round 3 at 1:28
-                  + 0.0 s  maintenance n2 88
-                  +15.0 s  transfer-leadership n3
-                  +35.0 s  tamper-flow n3 9
-                  +55.0 s  cut-gossip n1 n3 7
+                  + 0.0 s  step-clock n2 +87 12
+                  + 0.5 s  partition n2 control both 11
+                  + 0.5 s  pause-member be1 8
+                  + 2.9 s  unplug-member be3 11
+                  + 7.3 s  mass-failure be2 be3 be4 12
+                  +12.0 s  transfer-leadership n2
+                round 2 at 0:51
+                  + 0.0 s  maintenance n1 8
+                round 3 at 1:24
+                  + 0.0 s  unplug-node n2 88
+                  +15.0 s  drop-bgp n1 n3 11
+                  +35.0 s  slow-link n3 14
+                  +55.0 s  wipe-flows n3
                 """, plan(1, Layout.BGP, 2).describe());
         assertNotEquals(plan(1, Layout.BGP, 2).rounds(), plan(2, Layout.BGP, 2).rounds());
     }
