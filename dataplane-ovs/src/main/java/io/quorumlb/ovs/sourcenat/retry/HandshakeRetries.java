@@ -297,7 +297,13 @@ public final class HandshakeRetries {
             schedule(handshake, now + RoundTrip.MAX.toNanos());
             return;
         }
-        if (handshake.refusal().isPresent() && handshake.isHopeless(now)) {
+        if (handshake.refusal().isEmpty() || !handshake.isHopeless(now)) {
+            return;
+        }
+        if (context.table().isAnswered(handshake.request)) {
+            // A later SYN has opened the connection, perhaps through another node, and the entry is now that one's.
+            decide(handshake, Optional.of(handshake.first()));
+        } else {
             packets.deleteClientSide(handshake.request);
             refuse(handshake);
         }
