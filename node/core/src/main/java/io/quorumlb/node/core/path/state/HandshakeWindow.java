@@ -37,8 +37,6 @@ public record HandshakeWindow(
     /** A silence of this many mean intervals between successes suggests that clients no longer arrive. */
     private static final int SILENT_INTERVALS = 5;
 
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
-
     /** The outcomes that became known at the end of a period. */
     public record Period(MonotonicTime end, HandshakeCounts counts) {}
 
@@ -123,7 +121,9 @@ public record HandshakeWindow(
             total += older.counts.total();
             first--;
         }
-        return periods.subList(first, periods.size());
+        // The clients of a busy listener have gone to another node, whose figures now describe it.
+        boolean deserted = total >= ENOUGH && now.reached(periods.getLast().end.plus(LENGTH_MIN));
+        return deserted ? List.of() : periods.subList(first, periods.size());
     }
 
     /** Returns true if nothing is left to report or to wait for. */
@@ -135,13 +135,13 @@ public record HandshakeWindow(
     public HandshakeReport report() {
         HandshakeCounts counts =
                 periods.stream().map(Period::counts).reduce(HandshakeCounts.NONE, HandshakeCounts::plus);
-        return new HandshakeReport(counts, counts.succeeded() > 0 && isAccepting(counts.succeeded()));
+        return new HandshakeReport(counts, counts.succeeded() > 0 && !counts.areTooFew() && isAccepting(counts.succeeded()));
     }
 
     private boolean isAccepting(long succeeded) {
         Period last = periods.getLast();
         Duration usual = LENGTH_MAX.multipliedBy(SILENT_INTERVALS).dividedBy(succeeded);
         return last.counts.succeeded() > 0
-                && since.since(last.end).compareTo(Collections.min(List.of(usual, SILENCE_MAX))) <= 0;
+                && since.since(last.end).compareTo(usual) <= 0;
     }
 }

@@ -108,6 +108,13 @@ class HandshakeWindowTest {
     }
 
     @Test
+    void failuresOfABusyListenerEndSoonAfterItsClientsHaveMoved() {
+        dumps(5, 200, 0, 0);
+        dumps(3, 0, 0, 0);
+        assertTrue(window.isEmpty());
+    }
+
+    @Test
     void fivePercentAreNotYetFailing() {
         dumps(20, 200, 190, 0);
         assertEquals(new HandshakeCounts(570, 0, 30), counts());
@@ -145,7 +152,7 @@ class HandshakeWindowTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, 0", "1, 7"})
+    @CsvSource({"200, 0", "10, 3"})
     void acceptingOutlastsOnlyASilenceThatIsUsualForTheRate(int perDump, int silentDumps) {
         dumps(2, perDump, perDump, 0);
         dumps(silentDumps, 0, 0, 0);
@@ -156,7 +163,8 @@ class HandshakeWindowTest {
 
     @Test
     void failureEndsAccepting() {
-        dumps(1, 1, 1, 0);
+        dumps(1, 20, 20, 0);
+        assertTrue(window.report().accepting());
         dumps(2, 1, 0, 0);
         assertFalse(window.report().accepting());
     }
