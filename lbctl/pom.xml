@@ -31,6 +31,18 @@
       <artifactId>client</artifactId>
     </dependency>
     <dependency>
+      <!-- The rules for 'lbctl validate'. The distribution has only the jars that they need, in lib/validate. -->
+      <groupId>io.quorumlb</groupId>
+      <artifactId>node-server</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>logback-classic</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
     </dependency>
@@ -87,6 +99,19 @@
               <includeScope>runtime</includeScope>
               <includeGroupIds>org.bouncycastle</includeGroupIds>
               <outputDirectory>${project.build.directory}/lbctl/lib/ca</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The launcher adds these only for 'validate'. ValidateTest checks that they suffice. -->
+            <id>validation-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <includeArtifactIds>node-server,node-core,consensus,dataplane-ovs,caffeine</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/lbctl/lib/validate</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -53,6 +53,7 @@ import io.quorumlb.lbctl.manifest.Backup;
 import io.quorumlb.lbctl.manifest.Diff;
 import io.quorumlb.lbctl.manifest.Export;
 import io.quorumlb.lbctl.manifest.Schema;
+import io.quorumlb.lbctl.manifest.Validate;
 import io.quorumlb.lbctl.member.MemberCreate;
 import io.quorumlb.lbctl.member.MemberDelete;
 import io.quorumlb.lbctl.member.MemberDrain;
@@ -204,6 +205,7 @@ final class CommandTree {
                     "Manifests",
                     new Verb("apply", Apply::new),
                     new Verb("diff", Diff::new),
+                    new Verb("validate", Validate::new),
                     new Verb("export", Export::new),
                     new Verb("schema", Schema::new)),
             new Section(

@@ -306,7 +306,6 @@ class ApplyCommandsTest {
         CommandResult.at(node, "apply -f " + directory.resolve("nil"))
                 .endsWith(ExitCode.USAGE)
                 .prints("--file %s: no such file".formatted(directory.resolve("nil")));
-        CommandResult.at(node, "apply -f " + directory).endsWith(ExitCode.USAGE).prints("is a directory");
         Path odd = directory.resolve("odd");
         Files.write(odd, new byte[] {'#', '\n', (byte) 0xfc});
         CommandResult.at(node, "diff -f " + odd)

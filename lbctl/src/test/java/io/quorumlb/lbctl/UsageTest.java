@@ -18,7 +18,7 @@ class UsageTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "-o json| one of: status, top, doctor, trace, events, watch, connection, neigh, service, vip, lb, listener, prefix-list, pool, member, monitor, segment, apply, diff, export, schema, history, undo, audit, cluster, node, webhook, backup, ca, config, completion, maglev, dev",
+                "-o json| one of: status, top, doctor, trace, events, watch, connection, neigh, service, vip, lb, listener, prefix-list, pool, member, monitor, segment, apply, diff, validate, export, schema, history, undo, audit, cluster, node, webhook, backup, ca, config, completion, maglev, dev",
                 "member| one of: list, show, create, set, delete, drain, enable, weight, ramp, hold, release, replace, run, set-mac, explain, stats",
                 "membr list| unknown command 'membr'; did you mean 'member'?",
                 "member drian web/be1| unknown command 'drian'; did you mean 'drain'?",

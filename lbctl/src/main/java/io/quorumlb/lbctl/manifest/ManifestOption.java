@@ -1,9 +1,10 @@
 package io.quorumlb.lbctl.manifest;
 
 import io.quorumlb.client.FieldError;
-import io.quorumlb.client.manifest.ManifestEnvironment;
 import io.quorumlb.client.manifest.ManifestException;
+import io.quorumlb.client.manifest.ManifestPosition;
 import io.quorumlb.client.manifest.ManifestReader;
+import io.quorumlb.client.manifest.ManifestSource;
 import io.quorumlb.lbctl.file.InputFile;
 import io.quorumlb.lbctl.object.SegmentFinder;
 import io.quorumlb.lbctl.output.ApplyView;
@@ -19,26 +20,28 @@ import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.service.ServiceObjects;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The option that selects a manifest file. */
+/** The options that select the files of a manifest. */
 final class ManifestOption {
-    private static final int BYTES_MAX = 8 << 20;
-
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "Manifest in YAML or JSON, or - for standard input. Multiple documents are merged.")
-    private String option = "";
+            description = "Manifest in YAML or JSON, a directory tree of them, or - for standard input. May be repeated;"
+                    + " all documents are merged.")
+    private List<String> options = new ArrayList<>();
 
-    @Parameters(paramLabel = "FILE", arity = "0..1", description = "Same as --file.")
-    private String argument = "";
+    @Parameters(paramLabel = "FILE", arity = "0..*", description = "Same as --file.")
+    private List<String> arguments = new ArrayList<>();
 
     @Option(
             names = "--exact",
@@ -47,20 +50,20 @@ final class ManifestOption {
     private boolean exact;
 
     /** Kept to locate the cluster's errors: standard input can be read only once. */
-    private String text = "";
+    private List<ManifestSource> sources = List.of();
 
-    private String file() {
-        if (!option.isEmpty() && !argument.isEmpty()) {
-            throw new CommandFailure(
-                    ExitCode.USAGE,
-                    "--file '%s' conflicts with argument '%s'; specify one file".formatted(option, argument));
-        }
-        return option.isEmpty() ? argument : option;
+    private List<String> names() {
+        return Stream.concat(options.stream(), arguments.stream()).toList();
+    }
+
+    /** Returns the files and directories as the user gave them, for messages. */
+    String name() {
+        return names().stream().map(name -> new InputFile("--file", name).name()).collect(Collectors.joining(", "));
     }
 
     /** Returns true if a file was specified. */
     boolean isSpecified() {
-        return !file().isEmpty();
+        return !names().isEmpty();
     }
 
     /**
@@ -69,17 +72,17 @@ final class ManifestOption {
      * @throws CommandFailure with the line number, if the manifest is invalid
      */
     ApplyRequest.Builder read(Session session) {
-        text = input().commentedText(BYTES_MAX);
+        return read(session, files -> ManifestReader.readRequest(files, () -> SegmentFinder.readNodes(session)));
+    }
+
+    /** Returns the request that a reader makes of the files. */
+    ApplyRequest.Builder read(Session session, Function<List<ManifestSource>, ApplyRequest> reader) {
+        sources = ManifestFiles.read(names(), session.environment());
         try {
-            ApplyRequest.Builder request = ManifestReader.readRequest(
-                    input().name(),
-                    text,
-                    ManifestEnvironment.of(input().path(), session.environment()),
-                    () -> SegmentFinder.readNodes(session))
-                    .toBuilder();
+            ApplyRequest.Builder request = reader.apply(sources).toBuilder();
             List<String> services = services(request.getSite());
             if (request.getSite().toBuilder().clearRevision().build().getSerializedSize() == 0) {
-                session.report("warning: %s defines no objects".formatted(input().name()));
+                session.report("warning: %s defines no objects".formatted(name()));
             } else if (exact && services.isEmpty()) {
                 session.report("warning: --exact has no effect, because the manifest lists no service");
             }
@@ -114,22 +117,26 @@ final class ManifestOption {
      */
     CommandFailure withLines(CommandFailure failure) {
         List<FieldError> errors = failure.rejection().map(Rejection::errors).orElse(List.of());
-        Map<String, Integer> lines = errors.isEmpty()
-                ? Map.of()
-                : ManifestReader.locate(
-                        text, errors.stream().map(FieldError::field).toList());
-        if (lines.isEmpty()) {
-            return failure;
-        }
-        return new CommandFailure(
-                failure.code(),
-                errors.stream()
-                        .sorted(Comparator.comparingInt(error -> lines.getOrDefault(error.field(), Integer.MAX_VALUE)))
-                        .map(error -> lines.containsKey(error.field())
-                                ? "rejected: %s:%d: %s"
-                                        .formatted(input().name(), lines.get(error.field()), error.message())
-                                : "rejected: " + error.message())
-                        .toList());
+        return errors.isEmpty() || locate(errors).isEmpty()
+                ? failure
+                : new CommandFailure(failure.code(), describe("rejected: ", errors));
+    }
+
+    private Map<String, ManifestPosition> locate(List<FieldError> errors) {
+        return ManifestReader.locate(sources, errors.stream().map(FieldError::field).toList());
+    }
+
+    /** Returns a line for each error, with its position if it has one, in the order of the files. */
+    List<String> describe(String prefix, List<FieldError> errors) {
+        Map<String, ManifestPosition> positions = locate(errors);
+        Map<String, List<FieldError>> byField = errors.stream().collect(Collectors.groupingBy(FieldError::field));
+        List<String> lines = new ArrayList<>();
+        positions.forEach((field, position) -> byField.getOrDefault(field, List.of())
+                .forEach(error -> lines.add(prefix + position + ": " + error.message())));
+        errors.stream()
+                .filter(error -> !positions.containsKey(error.field()))
+                .forEach(error -> lines.add(prefix + error.message()));
+        return lines;
     }
 
     /** Returns the failure for an exported file whose revision is no longer the current one. */
@@ -137,7 +144,7 @@ final class ManifestOption {
         return new CommandFailure(
                 ExitCode.FAILURE,
                 "rejected: %s was exported at revision %d but the configuration is at %d, so it could revert later changes; export again, or check 'lbctl diff -f %s' and apply with --expected-revision %d"
-                        .formatted(input().name(), site.getRevision(), current, file(), current));
+                        .formatted(name(), site.getRevision(), current, String.join(" -f ", names()), current));
     }
 
     /**
@@ -146,13 +153,26 @@ final class ManifestOption {
      * @throws CommandFailure also if it is empty, as it is after a failed export
      */
     ApplyRequest.Builder readToPrune(Session session, boolean emptyAllowed) {
-        ApplyRequest.Builder request = read(session).setPrune(true);
-        if (!emptyAllowed
-                && request.getSite().toBuilder().clearRevision().build().getSerializedSize() == 0) {
-            throw input().invalid(
+        return toPrune(read(session), emptyAllowed);
+    }
+
+    /** Turns the request that was just read into one that prunes, as {@link #readToPrune} does. */
+    ApplyRequest.Builder toPrune(ApplyRequest.Builder request, boolean emptyAllowed) {
+        if (emptyAllowed) {
+            return request.setPrune(true);
+        }
+        if (request.getSite().toBuilder().clearRevision().build().getSerializedSize() == 0) {
+            throw new InputFile("--file", name())
+                    .invalid(
                             "the manifest has no objects, so --prune would delete the whole configuration; add --allow-empty to confirm");
         }
-        return request;
+        for (ManifestSource source : sources) {
+            if (source.text().isBlank()) {
+                throw new InputFile("--file", source.name())
+                        .invalid("the file is empty, so --prune would delete what it had; remove it, or add --allow-empty");
+            }
+        }
+        return request.setPrune(true);
     }
 
     /** Warns that apply will fail because the configuration has changed since the export. */
@@ -161,7 +181,7 @@ final class ManifestOption {
         if (exportedRevision != 0 && planned.getChangesCount() > 0 && exportedRevision != planned.getRevision()) {
             session.report(
                     "%s was exported at revision %d but the configuration is at %d, so 'lbctl apply' will reject it; export again, or accept all changes above with --expected-revision %d"
-                            .formatted(file(), exportedRevision, planned.getRevision(), planned.getRevision()));
+                            .formatted(name(), exportedRevision, planned.getRevision(), planned.getRevision()));
         }
     }
 
@@ -172,17 +192,10 @@ final class ManifestOption {
     View<ApplyResponse> resultView(Site site) {
         return (response, page) -> {
             ApplyView.DONE.show(response, page);
-            if (!file().equals(InputFile.STANDARD_INPUT) && site.getRevision() != 0 && response.getChangesCount() > 0) {
+            if (!names().equals(List.of(InputFile.STANDARD_INPUT)) && site.getRevision() != 0 && response.getChangesCount() > 0) {
                 page.line("before applying %s again, set 'revision: %d' in it (currently %d)"
-                        .formatted(file(), response.getRevision(), site.getRevision()));
+                        .formatted(name(), response.getRevision(), site.getRevision()));
             }
         };
-    }
-
-    private InputFile input() {
-        if (!isSpecified()) {
-            throw new CommandFailure(ExitCode.USAGE, "--file is required: a manifest, or - for standard input");
-        }
-        return new InputFile("--file", file());
     }
 }

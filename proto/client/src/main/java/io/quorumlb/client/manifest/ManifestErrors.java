@@ -6,16 +6,24 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 
-/** Collects the errors of one manifest, so that a single run reports all of them. */
+/**
+ * Collects the errors of one manifest, so that a single run reports all of them. The lines of its files are numbered
+ * in one sequence, so that one number identifies both file and line.
+ */
 final class ManifestErrors {
     private static final int ERRORS_MAX = 100;
 
     /** Looks like a space but is not one in YAML; word processors and web pages insert it. */
     private static final char NO_BREAK_SPACE = 0xa0;
 
-    private final String name;
-    private final String text;
+    /** The files, by the number of lines before them. */
+    private final NavigableMap<Integer, File> files = new TreeMap<>();
+
+    private record File(String name, String text) {}
 
     /** The path at which each error was first seen: an error in an anchored value recurs at every alias. */
     private final Map<YamlProblem, String> paths = new LinkedHashMap<>();
@@ -23,9 +31,24 @@ final class ManifestErrors {
     private boolean truncated;
     private int count;
 
-    ManifestErrors(String name, String text) {
-        this.name = name;
-        this.text = text;
+    /** Appends a file, and returns the number that its lines are offset by. */
+    int addFile(String name, String text) {
+        // A file has no more lines than characters, whichever of them the parser takes for line ends.
+        int before = files.isEmpty()
+                ? 0
+                : files.lastKey() + files.lastEntry().getValue().text().length() + 2;
+        files.put(before, new File(name, text));
+        return before;
+    }
+
+    private Map.Entry<Integer, File> fileOf(int line) {
+        return Objects.requireNonNull(files.lowerEntry(Math.max(1, line)));
+    }
+
+    /** Returns the file's name and its own number for a line. */
+    ManifestPosition position(int line) {
+        Map.Entry<Integer, File> file = fileOf(line);
+        return new ManifestPosition(file.getValue().name(), line - file.getKey());
     }
 
     /** Records an error; the path is empty for the document itself. */
@@ -58,7 +81,7 @@ final class ManifestErrors {
 
     /** Returns the text of a line, counted from 1; empty beyond the last line. */
     String line(int number) {
-        return text.lines().skip(number - 1L).findFirst().orElse("");
+        return fileOf(number).getValue().text().lines().skip(position(number).line() - 1L).findFirst().orElse("");
     }
 
     /**
@@ -75,16 +98,16 @@ final class ManifestErrors {
                 .sorted(Comparator.comparingInt(error -> error.getKey().line()))
                 .forEach(error -> lines.add(format(error.getKey(), error.getValue())));
         if (truncated) {
-            lines.add("%s: only the first %d errors are shown".formatted(name, ERRORS_MAX));
+            int lastLine = paths.keySet().stream().mapToInt(YamlProblem::line).max().orElseThrow();
+            lines.add("%s: only the first %d errors are shown".formatted(fileOf(lastLine).getValue().name(), ERRORS_MAX));
         }
         throw new ManifestException(lines);
     }
 
     private String format(YamlProblem problem, String path) {
-        return "%s:%d: %s%s%s"
+        return "%s: %s%s%s"
                 .formatted(
-                        name,
-                        problem.line(),
+                        position(problem.line()),
                         path.isEmpty() ? "" : path + ": ",
                         problem.message(),
                         line(problem.line()).indexOf(NO_BREAK_SPACE) >= 0

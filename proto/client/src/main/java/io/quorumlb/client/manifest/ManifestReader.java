@@ -12,9 +12,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 
 /**
@@ -27,16 +28,33 @@ public final class ManifestReader {
 
     private final ManifestErrors errors;
     private final ObjectLines objects;
+    private final SecretReader secrets;
     private final MessageReader messages;
     private final ServiceReader services;
     private final Site.Builder site = Site.newBuilder();
 
-    private ManifestReader(String name, String text, Optional<ManifestEnvironment> environment) {
-        this.errors = new ManifestErrors(name, text);
+    private ManifestReader() {
+        this.errors = new ManifestErrors();
         this.objects = new ObjectLines(errors);
-        this.messages = new MessageReader(errors, objects, new SecretReader(errors, environment));
+        this.secrets = new SecretReader(errors);
+        this.messages = new MessageReader(errors, objects, secrets);
         this.services = new ServiceReader(errors, objects, messages);
-        YamlDocuments.parse(text, this::document, problem -> errors.add(problem.line(), "", problem.message()));
+    }
+
+    private ManifestReader parse(String name, String text) {
+        YamlDocuments.parse(
+                text,
+                errors.addFile(name, text),
+                this::document,
+                problem -> errors.add(problem.line(), "", problem.message()));
+        return this;
+    }
+
+    private static ManifestReader parseOffline(List<ManifestSource> sources) {
+        var reader = new ManifestReader();
+        reader.secrets.useStandIn();
+        sources.forEach(source -> reader.parse(source.name(), source.text()));
+        return reader;
     }
 
     /**
@@ -64,7 +82,7 @@ public final class ManifestReader {
      * @throws ManifestException listing every error with its line
      */
     public static Site read(String name, String text) {
-        var reader = new ManifestReader(name, text, Optional.empty());
+        var reader = new ManifestReader().parse(name, text);
         reader.errors.throwIfAny();
         return reader.site.build();
     }
@@ -92,18 +110,48 @@ public final class ManifestReader {
     /** Returns the request for a text whose members may also name nodes. */
     public static ApplyRequest readRequest(
             String name, String text, ManifestEnvironment environment, Supplier<NodeAddresses> nodes) {
-        var reader = new ManifestReader(name, text, Optional.of(environment));
+        return readRequest(List.of(new ManifestSource(name, text, environment)), nodes);
+    }
+
+    /**
+     * Returns one request for the objects of several files. Each file's secrets come from its own environment, and all
+     * host names from the first one's resolver.
+     *
+     * @param sources at least one, with distinct names
+     * @throws ManifestException listing every error with its file and line
+     */
+    public static ApplyRequest readRequest(List<ManifestSource> sources, Supplier<NodeAddresses> nodes) {
+        var reader = new ManifestReader();
+        for (ManifestSource source : sources) {
+            reader.secrets.readFrom(source.environment());
+            var _ = reader.parse(source.name(), source.text());
+        }
+        ManifestEnvironment environment = sources.getFirst().environment();
         Site written = reader.site.build();
         Site site = new HostNames(environment.resolver(), nodes).resolve(written, (member, reason) -> {
             String path = ObjectLines.path(member) + ".address";
             reader.errors.add(reader.objects.find(path).orElse(1), path, reason);
             reader.errors.throwIfFull();
         });
-        reader.errors.throwIfAny();
-        return reader.services
-                .request()
-                .setSite(site)
-                .addAllReplaceableMembers(HostNames.namedMembers(written))
+        return reader.request(site);
+    }
+
+    /**
+     * Returns the request without using the files' environments, for a check that must not be sent to a cluster. Secrets
+     * get a stand-in, and the replaceable members keep their host names.
+     *
+     * @throws ManifestException listing every error with its file and line
+     */
+    public static ApplyRequest readOffline(List<ManifestSource> sources) {
+        ManifestReader reader = parseOffline(sources);
+        return reader.request(reader.site.build());
+    }
+
+    private ApplyRequest request(Site resolved) {
+        errors.throwIfAny();
+        return services.request()
+                .setSite(resolved)
+                .addAllReplaceableMembers(HostNames.namedMembers(site.build()))
                 .build();
     }
 
@@ -114,10 +162,21 @@ public final class ManifestReader {
      * @param paths field paths as in the API's errors, for example {@code members[web/be1].address}
      */
     public static Map<String, Integer> locate(String text, Collection<String> paths) {
-        var reader = new ManifestReader("", text, Optional.empty());
+        var reader = new ManifestReader().parse("", text);
         Map<String, Integer> lines = new HashMap<>();
         paths.forEach(path -> reader.objects.find(path).ifPresent(line -> lines.put(path, line)));
         return Map.copyOf(lines);
+    }
+
+    /** Locates fields in several files, as {@link #locate(String, Collection)} does in one. The result is in file order. */
+    public static SequencedMap<String, ManifestPosition> locate(List<ManifestSource> sources, Collection<String> paths) {
+        ManifestReader reader = parseOffline(sources);
+        SequencedMap<String, ManifestPosition> positions = new LinkedHashMap<>();
+        paths.stream()
+                .flatMap(path -> reader.objects.find(path).map(line -> Map.entry(path, line)).stream())
+                .sorted(Map.Entry.comparingByValue())
+                .forEach(found -> positions.put(found.getKey(), reader.errors.position(found.getValue())));
+        return positions;
     }
 
     private void document(YamlNode root) {

@@ -40,16 +40,23 @@ final class ObjectLines {
         put(object, new Lines(line, fields, true));
     }
 
-    /** The cluster reports other duplicates, but it cannot know that a service is the second definition. */
+    /** The cluster reports other duplicates, but it cannot know that a service or another file is the second definition. */
     private void put(Message object, Lines lines) {
         String path = path(object);
         Lines earlier = objects.put(path, lines);
-        if (earlier != null && (earlier.ofService() || lines.ofService())) {
+        if (earlier == null) {
+            return;
+        }
+        ManifestPosition first = errors.position(Math.min(earlier.object(), lines.object()));
+        int second = Math.max(earlier.object(), lines.object());
+        if (!first.file().equals(errors.position(second).file())) {
+            errors.add(second, path, "is already defined in %s: rename or remove one".formatted(first));
+        } else if (earlier.ofService() || lines.ofService()) {
             errors.add(
-                    Math.max(earlier.object(), lines.object()),
+                    second,
                     path,
                     "is already defined in line %d, because a service defines a pool and a listener of its name: rename or remove one"
-                            .formatted(Math.min(earlier.object(), lines.object())));
+                            .formatted(first.line()));
         }
     }
 

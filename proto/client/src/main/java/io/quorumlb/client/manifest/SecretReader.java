@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -45,7 +46,12 @@ final class SecretReader {
     private static final int EXPANDED_MAX = 16 << 20;
 
     private final ManifestErrors errors;
-    private final Optional<ManifestEnvironment> environment;
+
+    /** Returns the text that a reference's keys name. */
+    private Function<Map<String, String>, String> lookUp = _ -> {
+        throw new IllegalArgumentException(
+                "this program does not read secrets from files or variables: write the value here, or use lbctl");
+    };
 
     /** A pipe, such as /dev/fd/3, can be read only once. */
     private final Map<Path, String> files = new HashMap<>();
@@ -53,9 +59,19 @@ final class SecretReader {
     /** The characters of all formatted secrets so far. */
     private long expanded;
 
-    SecretReader(ManifestErrors errors, Optional<ManifestEnvironment> environment) {
+    /** Creates a reader that rejects every reference. */
+    SecretReader(ManifestErrors errors) {
         this.errors = errors;
-        this.environment = environment;
+    }
+
+    /** Resolves the references that follow in an environment. */
+    void readFrom(ManifestEnvironment sources) {
+        lookUp = keys -> keys.containsKey(ENV) ? variable(sources, keys.get(ENV)) : file(sources, keys.getOrDefault(FILE, ""));
+    }
+
+    /** Resolves the references that follow to a value that suits every field, without reading anything. */
+    void useStandIn() {
+        lookUp = _ -> "00";
     }
 
     static boolean isReference(Mapping mapping) {
@@ -197,10 +213,11 @@ final class SecretReader {
 
     /** Drops the line ends that editors and {@code echo} append. */
     private String secret(Map<String, String> keys) {
-        ManifestEnvironment sources = environment.orElseThrow(() -> new IllegalArgumentException(
-                "this program does not read secrets from files or variables: write the value here, or use lbctl"));
-        String text =
-                keys.containsKey(ENV) ? variable(sources, keys.get(ENV)) : file(sources, keys.getOrDefault(FILE, ""));
+        if (keys.containsKey(ENV) && !keys.get(ENV).matches("[A-Za-z_][A-Za-z0-9_]*")) {
+            // A template may have put the secret here.
+            throw new IllegalArgumentException("env takes the name of a variable, without $, as in {env: API_TOKEN}");
+        }
+        String text = lookUp.apply(keys);
         int end = text.length();
         while (end > 0 && (text.charAt(end - 1) == '\n' || text.charAt(end - 1) == '\r')) {
             end--;
@@ -212,10 +229,6 @@ final class SecretReader {
     }
 
     private static String variable(ManifestEnvironment sources, String name) {
-        if (!name.matches("[A-Za-z_][A-Za-z0-9_]*")) {
-            // A template may have put the secret here.
-            throw new IllegalArgumentException("env takes the name of a variable, without $, as in {env: API_TOKEN}");
-        }
         String value = sources.variables().get(name);
         if (value == null) {
             throw new IllegalArgumentException(

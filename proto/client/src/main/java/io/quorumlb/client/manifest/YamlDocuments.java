@@ -45,9 +45,10 @@ final class YamlDocuments {
     private final Iterator<Event> events;
     private final Map<String, Anchored> anchors = new HashMap<>();
     private final Consumer<YamlProblem> problems;
+    private final int linesBefore;
     private long nodes;
     private long characters;
-    private int line = 1;
+    private int line;
 
     /** The greatest depth reached inside the node that is being built. */
     private int deepest;
@@ -64,7 +65,7 @@ final class YamlDocuments {
         }
     }
 
-    private YamlDocuments(String text, Consumer<YamlProblem> problems) {
+    private YamlDocuments(String text, int linesBefore, Consumer<YamlProblem> problems) {
         LoadSettings settings = LoadSettings.builder()
                 .setCodePointLimit(Math.max(1, text.length()))
                 // The parser copies an unfinished value whenever it refills its buffer.
@@ -76,16 +77,19 @@ final class YamlDocuments {
         this.bracketsReplaced = !parsed.equals(text);
         this.events = new Parse(settings).parseString(parsed).iterator();
         this.problems = problems;
+        this.linesBefore = linesBefore;
+        this.line = linesBefore + 1;
     }
 
     /**
      * Parses a text up to its end or its first syntax error.
      *
+     * @param linesBefore is added to every line number
      * @param documents receives the root of each complete document
      * @param problems receives each error
      */
-    static void parse(String text, Consumer<YamlNode> documents, Consumer<YamlProblem> problems) {
-        var parser = new YamlDocuments(text, problems);
+    static void parse(String text, int linesBefore, Consumer<YamlNode> documents, Consumer<YamlProblem> problems) {
+        var parser = new YamlDocuments(text, linesBefore, problems);
         try {
             while (parser.events.hasNext()) {
                 if (parser.next().getEventId() == Event.ID.DocumentStart) {
@@ -94,13 +98,17 @@ final class YamlDocuments {
                 }
             }
         } catch (MarkedYamlEngineException e) {
-            problems.accept(YamlProblem.of(
-                    text, at(e.getProblemMark(), e.getProblem()), at(e.getContextMark(), e.getContext())));
+            problems.accept(parser.shifted(YamlProblem.of(
+                    text, at(e.getProblemMark(), e.getProblem()), at(e.getContextMark(), e.getContext()))));
         } catch (YamlEngineException | ParseAbort e) {
             Optional<YamlProblem> character =
-                    e instanceof ParseAbort ? Optional.empty() : YamlProblem.ofCharacters(text);
+                    e instanceof ParseAbort ? Optional.empty() : YamlProblem.ofCharacters(text).map(parser::shifted);
             problems.accept(character.orElse(new YamlProblem(parser.line, String.valueOf(e.getMessage()))));
         }
+    }
+
+    private YamlProblem shifted(YamlProblem problem) {
+        return new YamlProblem(linesBefore + problem.line(), problem.message());
     }
 
     private static YamlProblem at(Optional<Mark> mark, @Nullable String message) {
@@ -203,7 +211,7 @@ final class YamlDocuments {
 
     private Event next() {
         Event event = events.next();
-        line = event.getStartMark().map(mark -> mark.getLine() + 1).orElse(line);
+        line = event.getStartMark().map(mark -> linesBefore + mark.getLine() + 1).orElse(line);
         return event;
     }
 }

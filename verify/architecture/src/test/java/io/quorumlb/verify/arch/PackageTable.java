@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -599,6 +600,8 @@ final class PackageTable {
                 "manifest")) {
             lbctl(commands, "context", "file", "object", "option", "output", "run", "session");
         }
+        // 'lbctl validate' runs the nodes' own checks.
+        Objects.requireNonNull(ROWS.get("lbctl.manifest")).packages().add("node.api.config");
         lbctl("top", "listener", "object", "output", "run", "session");
         lbctl("deploy", "member", "option", "output", "run", "session");
         lbctl("service", "listener", "member", "object", "option", "output", "run", "session");

@@ -81,11 +81,16 @@ public record NodeState(
 
     /** Returns the state of a node that has just started. */
     public static NodeState initial(NodeSettings settings, MonotonicTime now) {
+        return initial(settings, ClusterState.empty(), now);
+    }
+
+    /** Returns the state of a node that knows nothing but the given committed state. */
+    public static NodeState initial(NodeSettings settings, ClusterState cluster, MonotonicTime now) {
         return new NodeState(
                 settings,
                 now,
                 StepSchedule.initial(now),
-                LogState.initial(now),
+                LogState.initial(now).with(0, cluster),
                 IdMap.empty(),
                 ProbeSchedule.NONE,
                 Suspicions.NONE,

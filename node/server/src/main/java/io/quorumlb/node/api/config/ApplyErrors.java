@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Adds the remaining errors of a rejected manifest to the first one. Validation stops at the first error, so the
@@ -41,16 +42,35 @@ final class ApplyErrors {
     /** The list travels in gRPC trailers, which clients limit to 8 KiB in total. */
     private static final int LIST_BYTES_MAX = 2_300;
 
-    private final ApplyRequest request;
     private final NodeState state;
+    private final Consumer<Site> check;
+    private final int listBytesMax;
     private final Site.Builder remaining;
     private final BadRequest.Builder violations = BadRequest.newBuilder();
     private boolean truncated;
 
-    private ApplyErrors(ApplyRequest request, NodeState state) {
-        this.request = request;
+    private ApplyErrors(Site site, NodeState state, Consumer<Site> check, int listBytesMax) {
         this.state = state;
-        this.remaining = request.getSite().toBuilder();
+        this.check = check;
+        this.listBytesMax = listBytesMax;
+        this.remaining = site.toBuilder();
+    }
+
+    /**
+     * Returns all errors of a manifest, for a caller in the same process.
+     *
+     * @param check throws the first error of the objects that it is given
+     */
+    static List<FieldViolation> all(Site site, NodeState state, Consumer<Site> check) {
+        var errors = new ApplyErrors(site, state, check, Integer.MAX_VALUE);
+        errors.validate()
+                .flatMap(errors::collect)
+                .ifPresent(last -> errors.add(
+                        Optional.ofNullable(StatusProto.fromThrowable(last))
+                                .map(ApplyErrors::field)
+                                .orElse(""),
+                        String.valueOf(last.getStatus().getDescription())));
+        return errors.violations.getFieldViolationsList();
     }
 
     /**
@@ -58,14 +78,15 @@ final class ApplyErrors {
      * manifest.
      */
     static StatusRuntimeException complete(StatusRuntimeException first, ApplyRequest request, NodeState state) {
-        var errors = new ApplyErrors(request, state);
-        errors.collect(first);
+        var errors = new ApplyErrors(
+                request.getSite(),
+                state,
+                site -> simulate(request.toBuilder().setSite(site).build(), state),
+                LIST_BYTES_MAX);
+        var _ = errors.collect(first);
         Status status = StatusProto.fromThrowable(first);
         if (status == null || errors.violations.getFieldViolationsCount() == 0) {
             return first;
-        }
-        if (errors.truncated) {
-            errors.violations.addFieldViolationsBuilder().setDescription("there are more errors: fix these first");
         }
         return StatusProto.toStatusRuntimeException(status.toBuilder()
                 .clearDetails()
@@ -76,7 +97,8 @@ final class ApplyErrors {
                 .build());
     }
 
-    private void collect(StatusRuntimeException first) {
+    /** Returns the error that ends the search because no object can be set aside for it. */
+    private Optional<StatusRuntimeException> collect(StatusRuntimeException first) {
         int objects = 1 + remaining.getPoolsCount() + remaining.getMembersCount() + remaining.getListenersCount();
         Optional<StatusRuntimeException> error = Optional.of(first);
         for (int checked = 0; error.isPresent() && !truncated && setAside(error.get()); checked += objects) {
@@ -84,25 +106,35 @@ final class ApplyErrors {
             error = validate();
             truncated |= error.isPresent() && checked > OBJECTS_CHECKED_MAX;
         }
+        if (truncated && violations.getFieldViolationsCount() > 0) {
+            violations.addFieldViolationsBuilder().setDescription("there are more errors: fix these first");
+        }
+        return error.filter(_ -> !truncated);
     }
 
     private Optional<StatusRuntimeException> validate() {
         try {
-            ManifestPlan plan = ManifestPlanner.plan(
-                            request.toBuilder().setSite(remaining).build(), state)
-                    .plan();
-            Outcome outcome = switch (plan) {
-                case ManifestPlan.Rejected(var rejection) -> rejection;
-                case ManifestPlan.Changes changes ->
-                    StateMachine.apply(state.cluster(), changes.batch(), RoleThreads::throwIfCancelled)
-                            .outcome();
-            };
-            return outcome instanceof Outcome.Rejected rejection
-                    ? Optional.of(ApiErrors.rejected(rejection))
-                    : Optional.empty();
+            check.accept(remaining.build());
+            return Optional.empty();
         } catch (StatusRuntimeException e) {
             return Optional.of(e);
         }
+    }
+
+    private static void simulate(ApplyRequest request, NodeState state) {
+        Outcome outcome = switch (ManifestPlanner.plan(request, state).plan()) {
+            case ManifestPlan.Rejected(var rejection) -> rejection;
+            case ManifestPlan.Changes changes ->
+                StateMachine.apply(state.cluster(), changes.batch(), RoleThreads::throwIfCancelled)
+                        .outcome();
+        };
+        if (outcome instanceof Outcome.Rejected rejection) {
+            throw ApiErrors.rejected(rejection);
+        }
+    }
+
+    private static String field(Status status) {
+        return ApiErrors.info(status).getMetadataOrDefault("field", "");
     }
 
     /** Records an error and removes its object; returns false if it is not about the content of a remaining object. */
@@ -113,7 +145,7 @@ final class ApplyErrors {
                         .contains(status.getCode())) {
             return false;
         }
-        String field = ApiErrors.info(status).getMetadataOrDefault("field", "");
+        String field = field(status);
         for (Map.Entry<FieldDescriptor, Object> list : remaining.getAllFields().entrySet()) {
             if (list.getValue() instanceof List<?> objects) {
                 for (int index = 0; index < objects.size(); index++) {
@@ -133,7 +165,8 @@ final class ApplyErrors {
         return false;
     }
 
-    private static String path(FieldDescriptor list, Message object) {
+    /** Returns for example {@code members[web/be1]}. */
+    static String path(FieldDescriptor list, Message object) {
         Object name = object.getField(object.getDescriptorForType().findFieldByName("name"));
         return "%s[%s]"
                 .formatted(list.getName(), object instanceof Member member ? member.getPool() + "/" + name : name);
@@ -160,7 +193,7 @@ final class ApplyErrors {
                 .setField(field)
                 .setDescription(description)
                 .build();
-        truncated |= violations.build().getSerializedSize() + violation.getSerializedSize() > LIST_BYTES_MAX;
+        truncated |= violations.build().getSerializedSize() + violation.getSerializedSize() > listBytesMax;
         if (!truncated && !violations.getFieldViolationsList().contains(violation)) {
             violations.addFieldViolations(violation);
         }

@@ -63,7 +63,7 @@ final class ApplyHandler {
                 .withObjects(AuditChanges.objects(objects));
     }
 
-    private static ManifestPlan.Changes diff(ApplyRequest request, ManifestPlanner.Planned planned, Model model) {
+    static ManifestPlan.Changes diff(ApplyRequest request, ManifestPlanner.Planned planned, Model model) {
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
         requireManifestMatches(planned.manifest(), selector, request.getLabelSelector());
         return switch (planned.plan()) {
