@@ -282,6 +282,17 @@ groups:
             has {{ humanize1024 $value }}B free on the file system of {{ $labels.path }}. A full disk limits configuration changes.
           runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbdisknearlyfull'
 
+      # The minimum ignores a node that lags, and the last sample bridges restarts. The age is +Inf before the first backup.
+      - alert: QuorumlbBackupOld
+        expr: min by (job) (last_over_time(quorumlb_backup_age_seconds[2h])) > 24 * 3600
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ if lt $value 1e10 }}The last backup is {{ humanizeDuration $value }} old{{ else }}The cluster has recorded no backup{{ end }}.
+            Check the job that runs 'lbctl backup'.
+          runbook_url: '{{ or $externalLabels.quorumlb_runbook (print $externalURL "/user/operations/alerts.md") }}#quorumlbbackupold'
+
       - alert: QuorumlbApiOverloaded
         expr: sum by (job, instance) (rate(quorumlb_api_shed_total[2m])) > 0
         for: 5m

@@ -9,6 +9,7 @@ public enum CertificateUse {
     VIEWER,
     TENANT,
     OPERATOR,
+    DEPLOYER,
     ADMIN;
 
     private static final String UNIT_PREFIX = "quorumlb-";

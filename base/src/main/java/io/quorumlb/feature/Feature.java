@@ -149,7 +149,11 @@ public enum Feature {
     /** The nodes' cluster ports are committed, and no listener or probe may reach them. */
     ADDRESS_CONFINEMENT(7),
     /** A pool may set the number of members that a handshake tries. The default applies at every level. */
-    CONNECT_ATTEMPTS(7);
+    CONNECT_ATTEMPTS(7),
+    /** A write may come from a caller with the deployer role. */
+    DEPLOYER_ROLE(7),
+    /** The state has the time of the last backup. */
+    BACKUP_RECORDS(7);
 
     private static final int HIGHEST_LEVEL =
             Arrays.stream(values()).mapToInt(Feature::level).max().orElseThrow();

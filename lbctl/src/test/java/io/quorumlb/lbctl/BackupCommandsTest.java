@@ -2,11 +2,14 @@ package io.quorumlb.lbctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.Passphrase;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
@@ -18,6 +21,7 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.Pool;
+import io.quorumlb.proto.v1.RecordBackupRequest;
 import io.quorumlb.proto.v1.SnapshotMember;
 import io.quorumlb.proto.v1.SnapshotRevision;
 import java.io.ByteArrayOutputStream;
@@ -124,6 +128,21 @@ class BackupCommandsTest {
         CommandResult.at(node, "backup " + file)
                 .endsWith(ExitCode.FAILURE)
                 .prints("already exists; nothing was written");
+    }
+
+    @Test
+    void recordsOnlyAStoredBackupAndSucceedsIfThatFails() throws IOException {
+        BackupResponse current = response().toBuilder().setFeatureLevel(Feature.BACKUP_RECORDS.level()).build();
+        var _ = node.answers("Backup", current);
+        assertNotEquals(0, CommandResult.at(node, "backup " + Files.createFile(directory.resolve("file")).resolve("a")).status());
+        assertFalse(node.requests().stream().anyMatch(RecordBackupRequest.class::isInstance));
+
+        var _ = node.answers("Backup", current);
+        var _ = node.fails("RecordBackup", Status.PERMISSION_DENIED);
+        CommandResult.at(node, "backup " + directory.resolve("a"))
+                .endsWith(ExitCode.SUCCESS)
+                .prints("the backup was written, but");
+        assertTrue(node.requests().getLast() instanceof RecordBackupRequest);
     }
 
     @Test

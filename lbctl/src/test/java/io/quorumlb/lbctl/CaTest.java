@@ -208,7 +208,7 @@ class CaTest {
             delimiter = '|',
             value = {
                 "ca issue n1| --for",
-                "ca issue n1 --for root| --for: 'root' is not one of [node, viewer, tenant, operator, admin]",
+                "ca issue n1 --for root| --for: 'root' is not one of [node, viewer, tenant, operator, deployer, admin]",
                 "ca issue N1 --for node| NAME 'N1' is not valid with --for node; expected a node ID of 1..63 characters from a-z, 0-9 and -",
                 "ca issue a/b --for admin| NAME 'a/b' is not valid with --for admin; expected 1..64 letters, digits and . _ @ -, starting with a letter or digit",
                 "ca issue n1 --for node --address 192.0.2| --address '192.0.2' is neither an IP address nor a host name",

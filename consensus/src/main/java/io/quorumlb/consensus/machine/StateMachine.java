@@ -127,6 +127,10 @@ public final class StateMachine {
                 new ApplyResult(state.with(function), new Outcome.Done(0, state.revision()));
             case Command.SetProvisionalTakeover(boolean enabled) ->
                 new ApplyResult(state.withProvisionalTakeoverDisabled(!enabled), new Outcome.Done(0, state.revision()));
+            case Command.RecordBackup() ->
+                new ApplyResult(
+                        state.withLastBackupMillis(state.requests().clockMillis()),
+                        new Outcome.Done(0, state.revision()));
             case Command.ResetConnections(var reset) ->
                 new ApplyResult(state.with(reset), new Outcome.Done(0, state.revision()));
             case Command.SetFeatureLevel(int level) -> raiseFeatureLevel(state, level);

@@ -1,6 +1,9 @@
 package io.quorumlb.consensus.model;
 
-/** A caller's permissions. Each role includes those before it, except that a tenant may delete its own objects. */
+/**
+ * A caller's permissions. Each role includes those before it, except that a tenant may delete its own objects, and that
+ * a deployer may not start or end the maintenance of a node.
+ */
 public enum Role {
     /** May read. */
     VIEWER(1, "viewer"),
@@ -8,8 +11,10 @@ public enum Role {
     TENANT(2, "tenant"),
     /** May change the configuration. */
     OPERATOR(3, "operator"),
-    /** May delete objects that serve clients and make cluster-wide changes. */
-    ADMIN(4, "admin");
+    /** May delete objects that serve clients, prune and back up. */
+    DEPLOYER(4, "deployer"),
+    /** May manage nodes and webhooks, and make cluster-wide changes. */
+    ADMIN(5, "admin");
 
     private final int level;
     private final String displayName;

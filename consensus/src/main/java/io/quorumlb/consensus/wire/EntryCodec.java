@@ -87,6 +87,7 @@ public final class EntryCodec {
             case Command.SetSlotFunction(var function) ->
                 entry.setSetSlotFunction(WireEnums.SLOT_FUNCTION.toWire(function));
             case Command.SetProvisionalTakeover(boolean enabled) -> entry.setSetProvisionalTakeover(enabled);
+            case Command.RecordBackup() -> entry.setRecordBackup(true);
             case Command.SetFeatureLevel(int level) -> entry.setSetFeatureLevel(level);
             case Command.SetClusterPorts set -> entry.setSetClusterPorts(NodesCodec.toWire(set));
             case Command.SetConnectionTag(long tag) -> entry.setSetConnectionTag(tag);
@@ -238,6 +239,7 @@ public final class EntryCodec {
                 new Command.SetSlotFunction(
                         WireEnums.SLOT_FUNCTION.fromWire("set_slot_function", entry.getSetSlotFunction()));
             case SET_PROVISIONAL_TAKEOVER -> new Command.SetProvisionalTakeover(entry.getSetProvisionalTakeover());
+            case RECORD_BACKUP -> new Command.RecordBackup();
             case SET_FEATURE_LEVEL ->
                 new Command.SetFeatureLevel(FeatureLevels.requireSupported(entry.getSetFeatureLevel()));
             case SET_CLUSTER_PORTS -> NodesCodec.fromWire(entry.getSetClusterPorts());

@@ -41,6 +41,7 @@ public final class SnapshotCodec {
                 .setSlotFunction(WireEnums.SLOT_FUNCTION.toWire(state.slotFunction()))
                 .setSlotFunctionChosen(state.hashing().chosen())
                 .setProvisionalTakeoverDisabled(state.provisionalTakeoverDisabled())
+                .setLastBackupMillis(state.lastBackupMillis())
                 .setFeatureLevel(state.featureLevel())
                 .setLastSegmentId(state.lastIds().segment())
                 .setLastPoolId(state.lastIds().pool())
@@ -135,7 +136,8 @@ public final class SnapshotCodec {
                         .map(PrimaryCodec::fromWire)
                         .toList(),
                 IdMap.of(removals),
-                message.getProvisionalTakeoverDisabled());
+                message.getProvisionalTakeoverDisabled(),
+                WireField.number("snapshot.last_backup_millis", message.getLastBackupMillis()));
     }
 
     /** Decodes objects and indexes them by ID; rejects duplicate IDs. */

@@ -39,6 +39,7 @@ class EveryCommandTest {
         Stream.of(
                         new Command.SetSlotFunction(SlotFunction.DP_HASH),
                         new Command.SetProvisionalTakeover(false),
+                        new Command.RecordBackup(),
                         new Command.SetClusterPorts(new ClusterPorts(List.of(7501, 7502))),
                         new Command.MoveListeners(7),
                         new Command.PromoteMember("db", "db2", 7),

@@ -6,6 +6,7 @@ import io.quorumlb.backup.BackupException;
 import io.quorumlb.backup.BackupFile;
 import io.quorumlb.backup.BackupHeader;
 import io.quorumlb.backup.Passphrase;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.file.AtomicFiles.Existing;
 import io.quorumlb.lbctl.file.AtomicFiles.NewFile;
@@ -20,6 +21,7 @@ import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
 import io.quorumlb.proto.v1.BackupSecrets;
 import io.quorumlb.proto.v1.ClusterSnapshot;
+import io.quorumlb.proto.v1.RecordBackupRequest;
 import io.quorumlb.service.MonitorSecrets;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -140,11 +142,26 @@ public final class Backup implements SessionCommand {
                 replace ? Existing.REPLACED : Existing.KEPT);
         if (!response.getCaveat().isEmpty()) {
             session.report(response.getCaveat());
+        } else if (Feature.BACKUP_RECORDS.isEnabledAt(response.getFeatureLevel())) {
+            record(session);
         }
         if (!omitted.isEmpty()) {
-            session.report("secrets were omitted and must be set again after a restore");
+            session.report(
+                    omitSecrets
+                            ? "secrets were omitted and must be set again after a restore"
+                            : "only an admin's backup has the secrets of webhooks; set them again after a restore");
         }
         return backup;
+    }
+
+    /** Runs once the file is on disk, so that a job that cannot store its backups does not silence the alert. */
+    private static void record(Session session) {
+        try {
+            var _ = session.writeSilently(stub -> stub.recordBackup(RecordBackupRequest.getDefaultInstance()));
+        } catch (CommandFailure e) {
+            session.report("warning: the backup was written, but quorumlb_backup_age_seconds may not show it: "
+                    + e.message());
+        }
     }
 
     private static boolean hasSecrets(ClusterSnapshot state, List<String> omitted) {

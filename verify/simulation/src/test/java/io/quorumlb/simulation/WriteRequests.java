@@ -50,6 +50,7 @@ import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
 import io.quorumlb.proto.v1.PromoteMemberRequest;
 import io.quorumlb.proto.v1.RebalanceVipsRequest;
+import io.quorumlb.proto.v1.RecordBackupRequest;
 import io.quorumlb.proto.v1.ReleaseMemberRequest;
 import io.quorumlb.proto.v1.ReleaseSpec;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
@@ -358,6 +359,7 @@ final class WriteRequests {
                 SetSlotFunctionRequest.newBuilder().setSlotFunction(objects.any(SlotFunction.values()));
             case "SetProvisionalTakeover" ->
                 SetProvisionalTakeoverRequest.newBuilder().setEnabled(dice.percent(60));
+            case "RecordBackup" -> RecordBackupRequest.newBuilder();
             case "AddNode" ->
                 AddNodeRequest.newBuilder()
                         .setId(SPARE_NODE)

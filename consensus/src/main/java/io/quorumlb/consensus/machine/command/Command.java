@@ -473,6 +473,9 @@ public sealed interface Command {
     /** Turns provisional takeovers on or off. The configuration revision does not change. */
     record SetProvisionalTakeover(boolean enabled) implements Command {}
 
+    /** Records that a client has stored a backup, at the time of the replicated clock. The revision does not change. */
+    record RecordBackup() implements Command {}
+
     /** Records the ports on which the nodes listen. The configuration revision does not change. */
     record SetClusterPorts(ClusterPorts ports) implements Command {}
 

@@ -72,6 +72,7 @@ import java.util.TreeSet;
  * @param formerLeases the leases that may outlast the recent changes of single-primary pools, oldest first
  * @param removals for each pool, the last revision that took a member or listener from it
  * @param provisionalTakeoverDisabled true if an operator has turned provisional takeovers off
+ * @param lastBackupMillis the time of the last recorded backup on the replicated clock; 0 if there is none
  */
 @RecordBuilder
 public record ClusterState(
@@ -94,7 +95,8 @@ public record ClusterState(
         List<ConnectionReset> resets,
         List<FormerLease> formerLeases,
         IdMap<Long> removals,
-        boolean provisionalTakeoverDisabled)
+        boolean provisionalTakeoverDisabled,
+        long lastBackupMillis)
         implements ClusterStateBuilder.With {
     /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
@@ -142,7 +144,8 @@ public record ClusterState(
                 List.of(),
                 List.of(),
                 IdMap.empty(),
-                false);
+                false,
+                0);
     }
 
     /** Returns the current generation of a pool; empty before its first. */

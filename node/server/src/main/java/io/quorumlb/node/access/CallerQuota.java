@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A bounded resource with quotas per caller and per role. All viewers together get half, with tenants five
- * eighths, and with operators three quarters, so that some is always left for an administrator. Thread-safe.
+ * eighths, with operators three quarters, and with deployers seven eighths, so that some is always left for an
+ * administrator. Thread-safe.
  */
 final class CallerQuota {
     private final long capacity;
@@ -31,6 +32,7 @@ final class CallerQuota {
             case VIEWER -> capacity / 2;
             case TENANT -> capacity / 8 * 5;
             case OPERATOR -> capacity / 4 * 3;
+            case DEPLOYER -> capacity / 8 * 7;
             case ADMIN -> capacity;
         };
     }

@@ -61,6 +61,9 @@ final class RequiredRole {
         MethodDescriptor called = request instanceof DryRunRequest
                 ? unwrap(method, request).map(Map.Entry::getKey).orElse(method)
                 : method;
+        if (caller.role() == Role.DEPLOYER && called.getOptions().getExtension(AccessProto.deployerDenied)) {
+            return false;
+        }
         return caller.role().covers(required)
                 || (caller.isConfined() && called.getOptions().getExtension(AccessProto.tenantAllowed));
     }
@@ -79,7 +82,7 @@ final class RequiredRole {
 
     private static Role role(io.quorumlb.proto.v1.Role role) {
         return switch (role) {
-            case ROLE_VIEWER, ROLE_OPERATOR -> WireEnums.ROLE.fromWire("required_role", role);
+            case ROLE_VIEWER, ROLE_OPERATOR, ROLE_DEPLOYER -> WireEnums.ROLE.fromWire("required_role", role);
             case ROLE_ADMIN, ROLE_TENANT, ROLE_UNSPECIFIED, UNRECOGNIZED -> Role.ADMIN;
         };
     }

@@ -109,7 +109,7 @@ public final class TokenFile {
             }
         }
         throw new IllegalArgumentException(
-                "role '%s' is invalid: expected viewer, tenant, operator or admin".formatted(PlainText.of(word, 20)));
+                "role '%s' is invalid: expected viewer, tenant, operator, deployer or admin".formatted(PlainText.of(word, 20)));
     }
 
     private static byte[] digest(String hex) {

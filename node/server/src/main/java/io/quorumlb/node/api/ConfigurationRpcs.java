@@ -1,5 +1,8 @@
 package io.quorumlb.node.api;
 
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.Role;
+import io.quorumlb.node.access.CallContext;
 import io.quorumlb.node.api.config.ConfigPlanner;
 import io.quorumlb.node.api.config.ManifestCodec;
 import io.quorumlb.node.api.config.RevisionsHandler;
@@ -34,12 +37,14 @@ record ConfigurationRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner confi
                 request -> RevisionsHandler.of(watch.current().cluster(), request));
         rpcs.planOrDryRun(ControlServiceGrpc.getUndoMethod(), configPlanner::undo);
         rpcs.computeEvenWithoutLeader(ControlServiceGrpc.getBackupMethod(), this::backup);
+        rpcs.write(ControlServiceGrpc.getRecordBackupMethod(), _ -> new Command.RecordBackup());
     }
 
     /** Serves the last applied state even without a leader, which is when a backup may be needed most. */
     private BackupResponse backup(BackupRequest request) {
+        Role role = CallContext.author().map(author -> author.caller().role()).orElse(Role.ADMIN);
         if (!request.getPageToken().isEmpty()) {
-            return backups.next(request.getPageToken()).orElseThrow(ApiErrors::backupExpired);
+            return backups.next(request.getPageToken(), role).orElseThrow(ApiErrors::backupExpired);
         }
         if (request.getSecrets() == BackupSecrets.UNRECOGNIZED) {
             throw ApiErrors.invalid(
@@ -55,6 +60,6 @@ record ConfigurationRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner confi
                 ? "node %s has no leader: the backup lacks anything that other nodes committed after entry %d"
                         .formatted(state.settings().self(), state.appliedIndex())
                 : "";
-        return backups.first(state, request.getSecrets(), caveat);
+        return backups.first(state, request.getSecrets(), role, caveat);
     }
 }

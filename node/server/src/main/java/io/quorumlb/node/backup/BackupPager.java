@@ -2,6 +2,7 @@ package io.quorumlb.node.backup;
 
 import com.google.protobuf.ByteString;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.SnapshotSecrets;
 import io.quorumlb.consensus.wire.StateDigest;
@@ -9,15 +10,18 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.proto.v1.BackupResponse;
 import io.quorumlb.proto.v1.BackupSecrets;
 import io.quorumlb.proto.v1.ClusterSnapshot;
+import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.service.MonitorSecrets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -36,17 +40,20 @@ public final class BackupPager {
     private final LongSupplier nanoTime;
     private final int partBytes;
     private final Deque<Serialized> cache = new ArrayDeque<>();
+    private final SecureRandom random = new SecureRandom();
     private long number;
 
     /** A serialised snapshot. */
     private static final class Serialized {
         private final long number;
+        private final Role role;
         private final BackupResponse head;
         private final ByteString content;
         private long lastUsedNanos;
 
-        Serialized(long number, BackupResponse head, ByteString content, long lastUsedNanos) {
+        Serialized(long number, Role role, BackupResponse head, ByteString content, long lastUsedNanos) {
             this.number = number;
+            this.role = role;
             this.head = head;
             this.content = content;
             this.lastUsedNanos = lastUsedNanos;
@@ -70,13 +77,21 @@ public final class BackupPager {
     /**
      * Returns the first page of the state.
      *
+     * @param role the caller's role. Only an admin gets what would let it pose as a node: the secrets of webhooks and the
+     *     tag of the connection table
      * @param caveat a warning for the operator; empty if the state is known to be current
      */
-    public BackupResponse first(NodeState state, BackupSecrets secrets, String caveat) {
+    public BackupResponse first(NodeState state, BackupSecrets secrets, Role role, String caveat) {
         ClusterState cluster = state.cluster();
         ClusterSnapshot complete = SnapshotCodec.toWire(cluster);
         boolean omit = secrets == BackupSecrets.BACKUP_SECRETS_OMIT;
-        ClusterSnapshot sent = omit ? SnapshotSecrets.masked(complete, MonitorSecrets::omitted) : complete;
+        boolean masks = omit || role != Role.ADMIN;
+        UnaryOperator<HealthMonitor> mask = omit ? MonitorSecrets::omitted : UnaryOperator.identity();
+        ClusterSnapshot sent = masks ? SnapshotSecrets.masked(complete, mask) : complete;
+        if (role != Role.ADMIN && sent.getConnectionTag() != 0) {
+            // Any tag serves a restored cluster, as long as all its nodes have the same.
+            sent = sent.toBuilder().setConnectionTag(random.nextLong() | 1).build();
+        }
         byte[] snapshot = sent.toByteArray();
         BackupResponse head = BackupResponse.newBuilder()
                 .setAnsweredBy(state.settings().self().value())
@@ -86,12 +101,12 @@ public final class BackupPager {
                 .setFeatureLevel(cluster.featureLevel())
                 .setDigest(StateDigest.of(snapshot).hex())
                 .setCaveat(caveat)
-                .addAllOmittedSecrets(omit ? SnapshotSecrets.names(sent) : List.of())
+                .addAllOmittedSecrets(masks ? SnapshotSecrets.names(sent) : List.of())
                 .build();
         ByteString content = compressed(snapshot);
         synchronized (this) {
             number++;
-            var next = new Serialized(number, head, content, nanoTime.getAsLong());
+            var next = new Serialized(number, role, head, content, nanoTime.getAsLong());
             if (content.size() > partBytes) {
                 evictExpired();
                 cache.addLast(next);
@@ -107,9 +122,10 @@ public final class BackupPager {
      * Returns the next page.
      *
      * @param token the page token of the previous response
+     * @param role the caller's role. Tokens can be guessed, so they are valid only for the role of the first request
      * @return empty if the token is unknown or has expired
      */
-    public synchronized Optional<BackupResponse> next(String token) {
+    public synchronized Optional<BackupResponse> next(String token, Role role) {
         evictExpired();
         if (!token.matches("\\d{1,18}-\\d{1,9}")) {
             return Optional.empty();
@@ -117,7 +133,7 @@ public final class BackupPager {
         long requested = Long.parseLong(token.substring(0, token.indexOf('-')));
         int at = Integer.parseInt(token.substring(token.indexOf('-') + 1));
         return cache.stream()
-                .filter(cached -> cached.number == requested && at < cached.content.size())
+                .filter(cached -> cached.number == requested && cached.role == role && at < cached.content.size())
                 .findFirst()
                 .map(cached -> {
                     cached.lastUsedNanos = nanoTime.getAsLong();

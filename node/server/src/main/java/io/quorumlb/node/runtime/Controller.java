@@ -280,6 +280,7 @@ public final class Controller {
                                 () -> LastCommit.millis(state().cluster())))
                 .withAdmission(admission)
                 .withWebhooks(() -> state().cluster().webhooks())
+                .withLastBackup(() -> state().log().lastBackupMillis())
                 .withSourceNat(() -> SourceNatProtection.status(state()))
                 .withRedundancy(() -> RedundancyCheck.of(state(), now()))
                 .withOpenConnections(() -> SourceNatCounts.complete(state()))

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -53,6 +54,7 @@ public final class NodeMeters implements AutoCloseable {
     private final RetryMeters retryMeters = new RetryMeters(registry);
     private final KernelLimitMeters kernelLimitMeters = new KernelLimitMeters(registry);
     private final WebhookMeters webhookMeters = new WebhookMeters(registry);
+    private final BackupMeters backupMeters;
     private final NodeCounters counters;
     private final Timer successfulProbes;
     private final Timer failedProbes;
@@ -60,6 +62,7 @@ public final class NodeMeters implements AutoCloseable {
     private final Timer steps;
     private Supplier<Optional<Redundancy>> redundancy = Optional::empty;
     private Supplier<Webhooks> webhooks = () -> Webhooks.NONE;
+    private Supplier<OptionalLong> lastBackup = OptionalLong::empty;
     private Supplier<List<SharedLinkCheck.Status>> sharedLinks = List::of;
     private Supplier<Optional<NatStatus>> sourceNat = Optional::empty;
     private Supplier<Optional<OpenConnections>> openConnections = Optional::empty;
@@ -81,6 +84,7 @@ public final class NodeMeters implements AutoCloseable {
         poolMeters = new PoolMeters(registry);
         serviceMeters = new ServiceMeters(registry);
         statusMeters = new StatusMeters(registry);
+        backupMeters = new BackupMeters(registry, environment.clock());
         EnvironmentMeters.register(registry, environment);
         NeighbourMeters.register(registry, counters.neighbours(), counters.neighbourChanges());
         RaftMeters.register(registry, counters.log(), counters.lastCommitMillis());
@@ -119,6 +123,12 @@ public final class NodeMeters implements AutoCloseable {
     /** Adds the metrics of the webhooks. */
     public synchronized NodeMeters withWebhooks(Supplier<Webhooks> committed) {
         webhooks = committed;
+        return this;
+    }
+
+    /** Adds the metric of the last backup, as {@code LogState.lastBackupMillis} gives it. */
+    public synchronized NodeMeters withLastBackup(Supplier<OptionalLong> millis) {
+        lastBackup = millis;
         return this;
     }
 
@@ -197,6 +207,7 @@ public final class NodeMeters implements AutoCloseable {
         var configured = new ConfiguredPools(statuses);
         reportMeters.update(report.get(), configured);
         webhookMeters.update(webhooks.get());
+        backupMeters.update(lastBackup.get());
         counterMeters.refresh();
         sharedLinkMeters.update(sharedLinks.get());
         kernelLimitMeters.update(kernelLimits.get());

@@ -79,7 +79,7 @@ public final class CertificateSubject {
                 .toList();
         if (roles.size() != 1) {
             throw invalid(
-                    "has %d roles: expected one OU of quorumlb-viewer, quorumlb-tenant, quorumlb-operator and quorumlb-admin"
+                    "has %d roles: expected one OU of quorumlb-viewer, quorumlb-tenant, quorumlb-operator, quorumlb-deployer and quorumlb-admin"
                             .formatted(roles.size()));
         }
         return roles.getFirst();

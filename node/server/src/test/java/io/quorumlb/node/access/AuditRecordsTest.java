@@ -105,7 +105,7 @@ class AuditRecordsTest {
         UndoRequest undo = UndoRequest.newBuilder().setRevision(revision).build();
         String message = String.valueOf(
                 failed(Code.PERMISSION_DENIED, () -> otto.undo(undo)).getMessage());
-        assertTrue(message.contains("deletes p2, which requires the admin role"), message);
+        assertTrue(message.contains("deletes p2, which requires the deployer or admin role"), message);
         long back = site.as("admin").undo(undo).getRevision();
         assertEquals(revision + 1, back);
         var records = site.audit(ListAuditRecordsRequest.newBuilder().setRevision(back))

@@ -36,7 +36,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * A node that serves TLS, with client certificates for the viewer vera, the operator otto and the admin anna, and the
+ * A node that serves TLS, with client certificates for the viewer vera, the operator otto, the deployer ci and the admin anna, and the
  * token {@link #TOKEN} for the viewer {@code dashboard}. {@link #TENANT_TOKEN} is confined to {@code team=a}.
  */
 final class NodeWithRoles implements AutoCloseable {
@@ -64,6 +64,7 @@ final class NodeWithRoles implements AutoCloseable {
                 .issue("two", "CN=n1, O=renewed")
                 .issue("viewer", "CN=vera, OU=quorumlb-viewer")
                 .issue("operator", "CN=otto, OU=quorumlb-operator")
+                .issue("deployer", "CN=ci, OU=quorumlb-deployer")
                 .issue("admin", "CN=anna, OU=quorumlb-admin");
         install("one");
         Files.writeString(
@@ -119,7 +120,7 @@ final class NodeWithRoles implements AutoCloseable {
                         authority.key(alias).toFile());
     }
 
-    /** Returns the API for {@code viewer}, {@code operator} or {@code admin}. */
+    /** Returns the API for {@code viewer}, {@code operator}, {@code deployer} or {@code admin}. */
     ControlServiceGrpc.ControlServiceBlockingStub as(String role) throws IOException {
         return node.api(as(ca, role));
     }

@@ -47,11 +47,10 @@ class RequiredRoleTest {
     }
 
     @Test
-    void deletingServingObjectsRequiresAnAdministrator() {
+    void deletingServingObjectsRequiresADeployer() {
         for (String name :
-                new String[] {"DeletePool", "DeleteListener", "DeleteSegment", "DeleteLoadBalancer", "SetSlotFunction"
-                }) {
-            assertEquals(Role.ADMIN, RequiredRole.of(method(name)), name);
+                new String[] {"DeletePool", "DeleteListener", "DeleteSegment", "DeleteLoadBalancer"}) {
+            assertEquals(Role.DEPLOYER, RequiredRole.of(method(name)), name);
         }
         assertEquals(Role.OPERATOR, RequiredRole.of(method("DrainMember")));
     }
@@ -59,7 +58,7 @@ class RequiredRoleTest {
     @Test
     void fieldsRaiseAndLowerTheRequiredRole() {
         assertEquals(Role.OPERATOR, apply(ApplyRequest.newBuilder()));
-        assertEquals(Role.ADMIN, apply(ApplyRequest.newBuilder().setPrune(true)));
+        assertEquals(Role.DEPLOYER, apply(ApplyRequest.newBuilder().setPrune(true)));
         assertEquals(Role.VIEWER, apply(ApplyRequest.newBuilder().setDryRun(true)));
         assertEquals(
                 Role.VIEWER, apply(ApplyRequest.newBuilder().setDryRun(true).setPrune(true)));
@@ -86,7 +85,7 @@ class RequiredRoleTest {
         MethodDescriptor method = method("LinearizableRead");
         assertEquals(Role.VIEWER, RequiredRole.of(method, read.build()));
         assertEquals(
-                Role.ADMIN,
+                Role.DEPLOYER,
                 RequiredRole.of(
                         method,
                         read.setBackup(BackupRequest.getDefaultInstance()).build()));

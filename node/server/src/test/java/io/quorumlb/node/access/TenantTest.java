@@ -143,7 +143,7 @@ class TenantTest {
             DryRun          | create_segment {}                                                | requires role
             DryRun          | drain_member {pool: 'db' member: 'm'}                            | lacks those labels
             StepMemberRun   | step {run: 'a' action: RUN_ACTION_CLAIM members: 'db/m'}         | lacks those labels
-            LinearizableRead | backup {}                                                       | requires role admin
+            LinearizableRead | backup {}                                                       | requires role deployer
             """)
     void requestBeyondTheSelectorIsDeniedAndChangesNothing(String method, String request, String expected) {
         Model before = site.node.configured();

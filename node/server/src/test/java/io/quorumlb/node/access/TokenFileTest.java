@@ -71,7 +71,7 @@ class TokenFileTest {
             value = {
                 "dashboard viewer| 2 fields",
                 "dashboard viewer x y| 4 fields",
-                "dashboard root SHA| role 'root' is invalid: expected viewer, tenant, operator or admin",
+                "dashboard root SHA| role 'root' is invalid: expected viewer, tenant, operator, deployer or admin",
                 "dashboard viewer secret-token| not a SHA-256",
                 "dash;board viewer SHA| name 'dash;board'"
             })

@@ -150,6 +150,7 @@ class WriteRetryTest {
         write("DeleteWebhook", "name: 'ops'");
         write("SetSlotFunction", "slot_function: SLOT_FUNCTION_MULTIPATH");
         write("SetProvisionalTakeover", "enabled: false");
+        write("RecordBackup", "");
         write("DeleteListener", "name: 'shop'");
         write("DeleteLoadBalancer", "name: 'shop'");
         write("CreatePrefixList", "prefix_list { name: 'office' prefixes: '192.0.2.0/24' }");

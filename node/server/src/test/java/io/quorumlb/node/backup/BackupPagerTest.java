@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.RandomCommands;
 import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.consensus.wire.StateDigest;
 import io.quorumlb.net.IpFamily;
@@ -55,13 +56,13 @@ class BackupPagerTest {
 
     @Test
     void pagesFormTheSnapshotTakenAtTheFirstRequest() throws IOException {
-        BackupResponse part = parts.first(node(STATE), BackupSecrets.BACKUP_SECRETS_INCLUDE, "");
+        BackupResponse part = parts.first(node(STATE), BackupSecrets.BACKUP_SECRETS_INCLUDE, Role.ADMIN, "");
         ByteString all = part.getPart();
         int count = 1;
         while (!part.getNextPageToken().isEmpty()) {
             // Others ask meanwhile, of a state that has gone on.
-            BackupResponse _ = parts.first(node(TestStates.latest()), BackupSecrets.BACKUP_SECRETS_INCLUDE, "");
-            part = parts.next(part.getNextPageToken()).orElseThrow();
+            BackupResponse _ = parts.first(node(TestStates.latest()), BackupSecrets.BACKUP_SECRETS_INCLUDE, Role.ADMIN, "");
+            part = parts.next(part.getNextPageToken(), Role.ADMIN).orElseThrow();
             assertTrue(part.getPart().size() <= PART);
             all = all.concat(part.getPart());
             count++;
@@ -75,12 +76,21 @@ class BackupPagerTest {
 
     @Test
     void backupExpiresAfterAnIdleMinute() {
-        String next = parts.first(node(STATE), BackupSecrets.BACKUP_SECRETS_INCLUDE, "")
+        String next = parts.first(node(STATE), BackupSecrets.BACKUP_SECRETS_INCLUDE, Role.ADMIN, "")
                 .getNextPageToken();
         now += Duration.ofSeconds(61).toNanos();
-        assertEquals(Optional.empty(), parts.next(next));
-        assertEquals(Optional.empty(), parts.next("7-700"));
-        assertEquals(Optional.empty(), parts.next("x"));
-        assertEquals(Optional.empty(), parts.next("1-999999999"));
+        assertEquals(Optional.empty(), parts.next(next, Role.ADMIN));
+        assertEquals(Optional.empty(), parts.next("7-700", Role.ADMIN));
+        assertEquals(Optional.empty(), parts.next("x", Role.ADMIN));
+        assertEquals(Optional.empty(), parts.next("1-999999999", Role.ADMIN));
+    }
+
+    @Test
+    void deployerCannotReadThePagesOfAnAdmin() {
+        String token = parts.first(node(STATE), BackupSecrets.BACKUP_SECRETS_INCLUDE, Role.ADMIN, "")
+                .getNextPageToken();
+
+        assertEquals(Optional.empty(), parts.next(token, Role.DEPLOYER));
+        assertTrue(parts.next(token, Role.ADMIN).isPresent());
     }
 }

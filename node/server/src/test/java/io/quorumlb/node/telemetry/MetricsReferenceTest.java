@@ -108,6 +108,7 @@ class MetricsReferenceTest {
                     0,
                     LoadWeights.NONE)));
             node.events.put("member-health", 1L);
+            var _ = node.meters.withLastBackup(() -> OptionalLong.of(0));
             var _ = node.meters.withWebhooks(
                     () -> Webhooks.NONE.put(WebhookQueue.empty(TestWebhooks.webhook("ops"), 1)));
             node.peersRefused.put("cluster id", 1L);

@@ -63,7 +63,7 @@ components:
       type: mutualTLS
       description: >-
         A certificate signed by a CA in clientCa. The CN is the caller's name, and the OU (quorumlb-viewer,
-        quorumlb-tenant, quorumlb-operator or quorumlb-admin) is its role.
+        quorumlb-tenant, quorumlb-operator, quorumlb-deployer or quorumlb-admin) is its role.
   parameters:
     GrpcTimeout:
       name: Grpc-Timeout

@@ -130,19 +130,19 @@ final class UndoHandler {
                                         .orElse(""));
     }
 
-    /** Operators may delete members; deleting any other object requires the admin role, whichever write does it. Tenants may delete their own objects. */
+    /** Operators may delete members; deleting any other object requires the deployer role, whichever write does it. Tenants may delete their own objects. */
     static void requireRole(String write, List<ObjectChange> changes) {
-        boolean isAdmin = CallContext.author()
-                .map(author -> author.caller().role().covers(Role.ADMIN)
+        boolean mayDelete = CallContext.author()
+                .map(author -> author.caller().role().covers(Role.DEPLOYER)
                         || author.caller().isConfined())
                 .orElse(true);
         changes.stream()
-                .filter(change -> !isAdmin && change.getVerb() == ChangeVerb.CHANGE_VERB_DELETE)
+                .filter(change -> !mayDelete && change.getVerb() == ChangeVerb.CHANGE_VERB_DELETE)
                 .filter(change -> change.getKind() != WireEnums.OBJECT_KIND.toWire(ObjectKind.MEMBER))
                 .findFirst()
                 .ifPresent(change -> {
                     throw ApiErrors.permissionDenied(
-                            "this %s deletes %s, which requires the admin role".formatted(write, change.getName()));
+                            "this %s deletes %s, which requires the deployer or admin role".formatted(write, change.getName()));
                 });
     }
 }

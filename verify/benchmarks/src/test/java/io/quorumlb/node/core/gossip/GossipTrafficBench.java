@@ -115,7 +115,8 @@ final class GossipTrafficBench {
                 List.of(),
                 List.of(),
                 IdMap.empty(),
-                false);
+                false,
+                0);
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {

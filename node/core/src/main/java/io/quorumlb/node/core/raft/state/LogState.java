@@ -2,9 +2,11 @@ package io.quorumlb.node.core.raft.state;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
  * This node's view of the Raft log.
@@ -121,5 +123,15 @@ public record LogState(
 
     public boolean caughtUp() {
         return barrier == Barrier.PASSED;
+    }
+
+    /**
+     * Returns the time of the last backup, or 0 if there is none. Empty if the cluster cannot record backups, or if this
+     * node may have missed one.
+     */
+    public OptionalLong lastBackupMillis() {
+        return caughtUp() && cluster.supports(Feature.BACKUP_RECORDS)
+                ? OptionalLong.of(cluster.lastBackupMillis())
+                : OptionalLong.empty();
     }
 }
