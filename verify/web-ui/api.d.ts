@@ -2,9 +2,9 @@
 declare namespace Api {
   /** The RPCs that the web UI calls, with request and response. All are read-only. */
   interface Reads {
-    SearchServices: [Scope & { text?: string; labelSelector?: string; state?: string; page?: SearchPage }, FoundServices];
-    SearchMembers: [Scope & { text?: string; troubled: boolean; withoutTraffic?: boolean; page: SearchPage }, FoundMembers];
-    SearchChanges: [Scope & { afterIndex: string; limit: number }, FoundChanges];
+    SearchServices: [Scope & { text?: string; labelSelector?: string; state?: string; byWorstPort?: boolean; page?: SearchPage }, FoundServices];
+    SearchMembers: [Scope & { text?: string; troubled: boolean; includeDeleted: boolean; withoutTraffic?: boolean; page: SearchPage }, FoundMembers];
+    SearchChanges: [Scope & { afterIndex: string; limit: number; mergePorts: boolean }, FoundChanges];
     GetClusterStatus: [{ brief: true; pool?: string }, ClusterStatus];
     GetTrafficHistory: [Scope, TrafficHistory];
     ListPools: [{ name: string }, { pools: Pool[] }];
@@ -44,9 +44,7 @@ declare namespace Api {
   interface Listener {
     id: number;
     name: string;
-    protocol: string;
     port: number;
-    portLast: number;
     pool: string;
     portPool: string;
     loadBalancer: string;
@@ -56,18 +54,23 @@ declare namespace Api {
     maxNewConnectionsPerSecondPerClient: number;
     labels: Record<string, string>;
   }
-  interface Handshakes {
+  interface StatusText {
+    text: string;
+    severity: string;
+  }
+  interface ServiceDisplay {
+    state: StatusText;
+    members: string;
+    membersPhrase: string;
+    port: string;
     atOnce: string;
-    retried: string;
-    failed: string;
-    tooFew: boolean;
+    handshakes: string;
+    handshakesNote: string;
   }
   interface Service {
     listener: Listener;
     service: string;
     state: string;
-    serving: number;
-    wanted: number;
     nodes: number;
     reasons: string[];
     notes: string[];
@@ -77,19 +80,19 @@ declare namespace Api {
     vipOwner: string;
     vipProvisionalHolder: string;
     targetPort: number;
-    downPorts: string[];
-    handshakes?: Handshakes;
+    display: ServiceDisplay;
     traffic?: Traffic;
   }
   interface ServiceMatch {
     status: Service;
     address: string;
     ports: Service[];
+    wholeService?: Service;
     matchingMember: string;
     matchingMemberAddress: string;
   }
   interface ServiceProblem {
-    state: string;
+    display: StatusText;
     services: string[];
     serviceCount: number;
     reasons: string[];
@@ -101,7 +104,7 @@ declare namespace Api {
     total: number;
     offset: number;
     matching: ServiceCounts;
-    all: ServiceCounts;
+    headline: StatusText;
     causes: ServiceProblem[];
     servicesOmitted: number;
     labels: string[];
@@ -190,6 +193,7 @@ declare namespace Api {
     verdict: string;
     answeredBy: string;
     leaderlessMillis: string;
+    quorumLoss?: { state: StatusText; explanation: string[] };
     warnings: string[];
     redundancy?: { state: string; risks: { node: string; reason: string }[]; unknownReason: string };
   }
@@ -245,7 +249,8 @@ declare namespace Api {
   interface MemberMatch {
     status: MemberStatus;
     service: string;
-    primary: boolean;
+    state: StatusText;
+    deletion: string;
     standby: boolean;
     stateMillis?: string;
     stateOlder: boolean;
@@ -268,6 +273,7 @@ declare namespace Api {
     name: string;
     slots: number;
     retired: boolean;
+    outgoing: boolean;
   }
   interface Slots {
     owners: number[];
@@ -302,7 +308,12 @@ declare namespace Api {
     appliedMillis: string;
     write?: AuditRecord;
   }
+  interface EventSubject {
+    name: string;
+    ports: string[];
+  }
   interface ChangeMatch {
+    subjects: EventSubject[];
     entry: CommittedChange;
     eventsOmitted: number;
   }

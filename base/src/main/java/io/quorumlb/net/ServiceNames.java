@@ -17,6 +17,11 @@ public final class ServiceNames {
         return argument.replaceFirst("^listener/", "");
     }
 
+    /** Returns a name without its suffix .PORT or .PORT-udp. */
+    public static String withoutPort(String name) {
+        return name.replaceFirst("(?=\\.[0-9])" + SUFFIX + "$", "");
+    }
+
     /** Returns true if a listener has a name of this form. {@link ServiceMembership} decides whether it is a part. */
     public static boolean isListenerOf(String listener, String pool) {
         return listener.startsWith(pool)

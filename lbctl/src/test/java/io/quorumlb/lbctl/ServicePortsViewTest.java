@@ -69,7 +69,7 @@ class ServicePortsViewTest {
         assertStatus(
                 "status",
                 ExitCode.FAILURE,
-                "web +degraded +0/2 .* 523 .* tcp 192.0.2.50:80,443",
+                "web +degraded +0-1/2 .* 523 .* tcp 192.0.2.50:80,443",
                 "web: port 443: no healthy members",
                 "web: a: timeout");
         assertStatus(
@@ -92,6 +92,17 @@ class ServicePortsViewTest {
                 ExitCode.SUCCESS,
                 "web +serving .*",
                 "web: handshakes: 75% at once, 25% after a retry, 1% failed");
+    }
+
+    @Test
+    void statusExplainsALostQuorum() {
+        var response = ListServicesResponse.newBuilder().addServices(port(80, ServiceState.SERVICE_STATE_DEGRADED, 2));
+        response.getQuorumLossBuilder()
+                .addExplanation("Start n2.")
+                .getStateBuilder()
+                .setText("no quorum");
+        node.answers("ListServices", response.build());
+        assertStatus("status", ExitCode.FAILURE, "web +degraded .*", "no quorum", "  Start n2.");
     }
 
     @Test
@@ -156,7 +167,7 @@ class ServicePortsViewTest {
                 .toList();
 
         assertEquals(3, lines.size(), lines::toString);
-        assertTrue(lines.get(1).matches("web +a .* 0/1 up .*443 down; 80→8080 serving"), lines::toString);
+        assertTrue(lines.get(1).matches("web +a .* 0-100 .* 0/1 up .*443 down; 80→8080 serving"), lines::toString);
         assertTrue(lines.get(2).startsWith("web/a on port 443: n1 down"), lines::toString);
     }
 
@@ -188,7 +199,12 @@ class ServicePortsViewTest {
                 .out();
         assertTrue(
                 out.matches(
-                        "(?s)service web is degraded.*PORTS\\na +10.0.0.1 [^\\n]* 443 down; 80 serving\\na on port 443: refused, seen by n1\\nweb/10.0.0.2:80: deleted, but serves until its replacement does\\n"),
+                        "(?s)service web is degraded, port 443 down: 1 of 2 members on port 80, 0 of 2 on port 443\\n.*PORTS\\na +10.0.0.1 [^\\n]* 443 down; 80 serving\\n[^\\n]*10.0.0.2 [^\\n]* 80 outgoing\\na on port 443: refused, seen by n1\\nweb/10.0.0.2:80: deleted, but serves until its replacement does; do not switch it off yet\\n"),
                 out);
+        String port = CommandResult.at(node, "service show web.443").out();
+        assertTrue(
+                port.startsWith(
+                        "port 443 of service web is down: 0 of 2 members\nthe whole service is degraded, port 443 down\n"),
+                port);
     }
 }

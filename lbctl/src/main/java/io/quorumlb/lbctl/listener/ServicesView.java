@@ -15,6 +15,7 @@ import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
 import io.quorumlb.service.ServiceAddresses;
+import io.quorumlb.service.ServiceDisplays;
 import io.quorumlb.service.ServiceStatuses;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ public final class ServicesView implements View<ListServicesResponse> {
         showReasons(rows, page);
         response.getWarningsList().forEach(warning -> page.line(new Cell("warning: " + warning, Cell.Tone.WARNING)));
         MaintenanceText.show(response.getMaintenanceList(), page);
+        showQuorumLoss(response, page);
         page.blankLine()
                 .line(new Cell(response.getVerdict(), response.getConverged() ? Cell.Tone.GOOD : Cell.Tone.WARNING));
     }
@@ -59,8 +61,7 @@ public final class ServicesView implements View<ListServicesResponse> {
         String name = filter.rowName(
                 ports.getFirst().getService(),
                 listeners.stream().map(Listener::getName).toList());
-        return new Row(
-                ServiceStatuses.combine(ports).toBuilder().setService(name).build(), ServiceAddresses.of(listeners));
+        return new Row(ServiceDisplays.of(ports).toBuilder().setService(name).build(), ServiceAddresses.of(listeners));
     }
 
     private static Table table(ListServicesResponse response, List<Row> rows) {
@@ -90,7 +91,7 @@ public final class ServicesView implements View<ListServicesResponse> {
             table.row(
                     Cell.of(service.getService()),
                     state(service),
-                    Cell.of(service.getServing() + "/" + service.getWanted()),
+                    Cell.of(service.getDisplay().getMembers()),
                     Cell.of(service.getNodes() + "/" + response.getNodes()),
                     TrafficText.connections(service.getTraffic()),
                     TrafficText.newConnections(service.getTraffic()),
@@ -124,7 +125,8 @@ public final class ServicesView implements View<ListServicesResponse> {
                 .map(Row::status)
                 .forEach(service -> Stream.concat(
                                 ServiceStatuses.reasonsAndNotes(service).stream(),
-                                HandshakeText.remark(service.getHandshakes()).stream())
+                                Stream.of(service.getDisplay().getHandshakesNote())
+                                        .filter(note -> !note.isEmpty()))
                         .forEach(reason -> byReason.computeIfAbsent(reason, _ -> new ArrayList<>())
                                 .add(service)));
         if (!byReason.isEmpty()) {
@@ -135,21 +137,19 @@ public final class ServicesView implements View<ListServicesResponse> {
                 state(services.getFirst()).tone())));
     }
 
-    /** Returns the state of a service. A port that is down is as severe as a service that is. */
-    public static Cell state(ServiceStatus service) {
-        Cell state = state(service.getState());
-        return service.getDownPortsCount() > 0 ? state.withTone(Cell.Tone.BAD) : state;
+    /** The column has only the state's name, because scripts split rows at spaces. The reasons name a dead port. */
+    private static Cell state(ServiceStatus service) {
+        return new Cell(
+                EnumNames.lower(ServiceState.class, service.getStateValue()),
+                Cell.of(service.getDisplay().getState()).tone());
     }
 
-    /** Returns the name of a state, styled by its severity. */
-    public static Cell state(ServiceState state) {
-        Cell.Tone tone = switch (state) {
-            case SERVICE_STATE_SERVING -> Cell.Tone.GOOD;
-            case SERVICE_STATE_DEGRADED -> Cell.Tone.WARNING;
-            case SERVICE_STATE_DOWN -> Cell.Tone.BAD;
-            case SERVICE_STATE_IDLE, SERVICE_STATE_UNSPECIFIED, UNRECOGNIZED -> Cell.Tone.PLAIN;
-        };
-        return new Cell(EnumNames.lower(ServiceState.class, state.getNumber()), tone);
+    /** Adds the cause, the effect and the remedy of a lost quorum, if the response has one. */
+    public static void showQuorumLoss(ListServicesResponse response, Page page) {
+        if (response.hasQuorumLoss()) {
+            page.blankLine().line(Cell.of(response.getQuorumLoss().getState()));
+            response.getQuorumLoss().getExplanationList().forEach(line -> page.line("  " + line));
+        }
     }
 
     private static String since(long millis) {

@@ -20,6 +20,8 @@ import io.quorumlb.proto.v1.MemberBalance;
 import io.quorumlb.proto.v1.MemberObservation;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.Suspicion;
+import io.quorumlb.service.MemberState;
+import io.quorumlb.service.ServiceDisplays;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -121,17 +123,13 @@ public final class MembersView implements View<ListMembersResponse> {
         Member member = status.getMember();
         if (member.getAdmin() == AdminState.ADMIN_STATE_RETIRED) {
             return new Cell(
-                    isDrainedOutgoing(status) ? "outgoing,drained" : status.getOutgoing() ? "outgoing" : "deleted",
+                    MemberState.awaitsReplacement(status)
+                            ? "outgoing"
+                            : status.getOutgoing() ? "outgoing,drained" : "deleted",
                     Cell.Tone.WARNING);
         }
         Cell admin = Cell.of(EnumNames.lower(AdminState.class, member.getAdminValue()));
         return member.getAdmin() == AdminState.ADMIN_STATE_DRAINED ? admin.withTone(Cell.Tone.WARNING) : admin;
-    }
-
-    private static boolean isDrainedOutgoing(MemberStatus status) {
-        return status.getOutgoing()
-                && status.getMember().hasCeiling()
-                && status.getMember().getCeiling() == 0;
     }
 
     /** Returns how many of the observers see the member up. */
@@ -150,10 +148,7 @@ public final class MembersView implements View<ListMembersResponse> {
 
     /** Describes the traffic that a deleted member still has. */
     public static String deletion(MemberStatus status) {
-        return path(status.getMember())
-                + (status.getOutgoing() && !isDrainedOutgoing(status)
-                        ? ": deleted, but serves until its replacement does"
-                        : ": deleted; only its established connections continue");
+        return path(status.getMember()) + ": " + MemberState.deletion(status);
     }
 
     /** Notes why a member is held down, and the observations that are not up. */
@@ -198,6 +193,9 @@ public final class MembersView implements View<ListMembersResponse> {
 
     /** Returns the member's effective weight, with the reason if it is held down, full or scaled. */
     static Cell effective(MemberStatus status) {
+        if (MemberPorts.all(status).anyMatch(port -> port.getEffectiveWeight() != status.getEffectiveWeight())) {
+            return Cell.of(ServiceDisplays.range(MemberPorts.all(status).mapToInt(MemberStatus::getEffectiveWeight)));
+        }
         MemberBalance balance = status.getBalance();
         if (balance.getFull()) {
             return new Cell(status.getEffectiveWeight() + " (full)", Cell.Tone.WARNING);

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.output;
 
+import io.quorumlb.proto.v1.StatusText;
 import io.quorumlb.text.ControlEscapes;
 
 /**
@@ -37,6 +38,18 @@ public record Cell(String text, Tone tone) {
     /** Returns an unstyled cell. Empty text is shown as a dash. */
     public static Cell of(String text) {
         return new Cell(text.isEmpty() ? "-" : text, Tone.PLAIN);
+    }
+
+    /** Returns a state in the style of its severity. */
+    public static Cell of(StatusText state) {
+        return new Cell(
+                state.getText(),
+                switch (state.getSeverity()) {
+                    case STATUS_SEVERITY_GOOD -> Tone.GOOD;
+                    case STATUS_SEVERITY_WARNING -> Tone.WARNING;
+                    case STATUS_SEVERITY_ERROR -> Tone.BAD;
+                    case STATUS_SEVERITY_NEUTRAL, STATUS_SEVERITY_UNSPECIFIED, UNRECOGNIZED -> Tone.PLAIN;
+                });
     }
 
     /** Returns an unstyled cell with a number. */

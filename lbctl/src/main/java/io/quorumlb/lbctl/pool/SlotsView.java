@@ -66,7 +66,7 @@ record SlotsView(String pool) implements View<GetPoolSlotsResponse> {
 
     private static String name(MemberShare member) {
         if (member.getRetired()) {
-            return "(retired %s)".formatted(member.getName());
+            return "(%s %s)".formatted(member.getOutgoing() ? "outgoing" : "retired", member.getName());
         }
         return member.getName().isEmpty() ? "(deleted %d)".formatted(member.getId()) : member.getName();
     }

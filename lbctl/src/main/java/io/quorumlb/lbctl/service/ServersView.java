@@ -42,7 +42,9 @@ final class ServersView {
         var table = new Table("MEMBER", "HOST", ">WEIGHT", ">CONNS", ">NEW/S", ">TRAFFIC", "PORTS")
                 .optional("NEW/S", "TRAFFIC", "CONNS", "WEIGHT");
         List<String> notes = new ArrayList<>();
-        for (MemberStatus server : servers.getMembersList()) {
+        for (MemberStatus server : Stream.concat(
+                        servers.getMembersList().stream(), servers.getDeletedMembersList().stream())
+                .toList()) {
             Member member = server.getMember();
 
             Map<String, List<String>> byProblem = new LinkedHashMap<>();

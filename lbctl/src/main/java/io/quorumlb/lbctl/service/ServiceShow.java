@@ -5,7 +5,6 @@ import io.quorumlb.lbctl.listener.ServicesView;
 import io.quorumlb.lbctl.member.MembersView;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.ForwardingText;
-import io.quorumlb.lbctl.output.HandshakeText;
 import io.quorumlb.lbctl.output.ListenerText;
 import io.quorumlb.lbctl.output.Page;
 import io.quorumlb.lbctl.output.TrafficText;
@@ -20,7 +19,9 @@ import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
+import io.quorumlb.service.HandshakeShares;
 import io.quorumlb.service.ServiceAddresses;
+import io.quorumlb.service.ServiceDisplays;
 import io.quorumlb.service.ServiceStatuses;
 import java.util.List;
 import java.util.function.Function;
@@ -41,6 +42,9 @@ public final class ServiceShow implements SessionCommand {
     /** Read together with the status, so that {@code --watch} refreshes both. */
     private ListMembersResponse members = ListMembersResponse.getDefaultInstance();
 
+    /** The listeners of the whole service, of which the name may select only one. */
+    private List<ServiceStatus> whole = List.of();
+
     @Override
     public ExitCode run(Session session) {
         session.show(this::read, this::show);
@@ -50,6 +54,7 @@ public final class ServiceShow implements SessionCommand {
     private ListServicesResponse read(ControlServiceBlockingStub stub) {
         ListServicesResponse all = stub.listServices(ListServicesRequest.getDefaultInstance());
         List<ServiceStatus> own = ServiceFilter.select(all.getServicesList(), name);
+        whole = ServiceFilter.select(all.getServicesList(), own.getFirst().getService());
         members = stub.listMembers(ListMembersRequest.newBuilder()
                 .setPool(own.getFirst().getListener().getPool())
                 .setPageSize(MEMBERS_MAX)
@@ -66,14 +71,9 @@ public final class ServiceShow implements SessionCommand {
     }
 
     private void show(ListServicesResponse response, Page page) {
-        ServiceStatus service = ServiceStatuses.combine(response.getServicesList());
+        ServiceStatus service = ServiceDisplays.of(response.getServicesList(), whole);
         Listener listener = service.getListener();
-        Cell state = ServicesView.state(service);
-        page.line(
-                Cell.of("service %s is ".formatted(name)),
-                state,
-                Cell.of(": %d of %d members".formatted(service.getServing(), service.getWanted())));
-        ServiceStatuses.reasonsAndNotes(service).forEach(reason -> page.line(new Cell("  " + reason, state.tone())));
+        showState(service, page);
         page.line("address: %s, %s"
                 .formatted(
                         ServiceAddresses.of(ServiceStatuses.listeners(response.getServicesList())),
@@ -90,7 +90,8 @@ public final class ServiceShow implements SessionCommand {
                 page.line("traffic%s: %s".formatted(port, TrafficText.summary(one.getTraffic())));
             }
             if (one.hasHandshakes()) {
-                page.line("handshakes%s: %s".formatted(port, HandshakeText.summary(one.getHandshakes())));
+                page.line("handshakes%s: %s"
+                        .formatted(port, HandshakeShares.of(one.getHandshakes()).summary()));
             }
         }
         if (listener.getMaxNewConnectionsPerSecond() != 0) {
@@ -123,6 +124,25 @@ public final class ServiceShow implements SessionCommand {
         if (!members.getNextPageToken().isEmpty()) {
             page.line("for all members: lbctl member list --pool " + listener.getPool());
         }
+        ServicesView.showQuorumLoss(response, page);
+    }
+
+    private void showState(ServiceStatus service, Page page) {
+        String port = service.getDisplay().getPort();
+        Cell state = Cell.of(service.getDisplay().getState());
+        page.line(
+                Cell.of(
+                        port.isEmpty()
+                                ? "service %s is ".formatted(name)
+                                : "port %s of service %s is ".formatted(port, service.getService())),
+                state,
+                Cell.of(": " + service.getDisplay().getMembersPhrase()));
+        ServiceStatuses.reasonsAndNotes(service).forEach(reason -> page.line(new Cell("  " + reason, state.tone())));
+        if (!port.isEmpty()) {
+            page.line(
+                    Cell.of("the whole service is "),
+                    Cell.of(ServiceDisplays.of(whole).getDisplay().getState()));
+        }
     }
 
     /** Shows the target and the state of each port, unless the only one is not translated. */
@@ -134,7 +154,7 @@ public final class ServiceShow implements SessionCommand {
             if (ports.size() > 1 || !mapped.equals(name)) {
                 page.line(
                         Cell.of("port %s: ".formatted(mapped)),
-                        ServicesView.state(port.getState()),
+                        Cell.of(ServiceDisplays.state(port)),
                         Cell.of(
                                 port.getState() == ServiceState.SERVICE_STATE_DOWN
                                         ? ""

@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl.service;
 
-import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.output.ForwardingText;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -15,6 +14,7 @@ import io.quorumlb.proto.v1.ListServicesResponse;
 import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
+import io.quorumlb.service.ServiceDisplays;
 import io.quorumlb.service.ServiceStatuses;
 import java.time.Duration;
 import java.util.List;
@@ -60,12 +60,11 @@ final class ServiceWait {
         if (!serving) {
             reportReasons();
         }
-        session.report("service %s is %s: %d of %d members%s"
+        session.report("service %s is %s: %s%s"
                 .formatted(
                         name,
-                        EnumNames.lower(ServiceState.class, service.getStateValue()),
-                        service.getServing(),
-                        service.getWanted(),
+                        service.getDisplay().getState().getText(),
+                        service.getDisplay().getMembersPhrase(),
                         vipLocation(service)));
         if (!serving) {
             reportNextSteps(service);
@@ -88,7 +87,7 @@ final class ServiceWait {
     private Optional<ServiceStatus> find(ListServicesResponse response) {
         return Optional.of(ServiceStatuses.select(response.getServicesList(), name))
                 .filter(ports -> !ports.isEmpty())
-                .map(ServiceStatuses::combine);
+                .map(ServiceDisplays::of);
     }
 
     private boolean hasEnded(ServiceStatus service) {

@@ -13,6 +13,7 @@ import io.quorumlb.proto.v1.HandshakeStats;
 import io.quorumlb.proto.v1.NodeTraffic;
 import io.quorumlb.proto.v1.ServiceTraffic;
 import io.quorumlb.proto.v1.TrafficStats;
+import io.quorumlb.service.HandshakeShares;
 import io.quorumlb.service.ServiceStatuses;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -199,7 +200,7 @@ final class TopView implements LiveView<GetTrafficResponse> {
     /** Returns the columns that fit a width. The sorted one is never dropped. */
     private List<Column> fitting(int width, List<Row> services) {
         List<Column> columns = new ArrayList<>(COLUMNS);
-        if (services.stream().map(Row::handshakes).anyMatch(HandshakeText::isKnown)) {
+        if (services.stream().map(Row::handshakes).map(HandshakeShares::of).anyMatch(HandshakeShares::isKnown)) {
             columns.addAll(HANDSHAKES);
         }
         for (String dropped : DROP_ORDER) {

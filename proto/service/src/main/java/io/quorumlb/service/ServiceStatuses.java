@@ -25,9 +25,10 @@ public final class ServiceStatuses {
     private static final List<ServiceState> STATES = List.of(
             ServiceState.SERVICE_STATE_DOWN, ServiceState.SERVICE_STATE_DEGRADED, ServiceState.SERVICE_STATE_SERVING);
 
-    /** Orders down before degraded, serving and idle. */
-    public static final Comparator<ServiceStatus> WORST_FIRST = Comparator.comparingInt(
-            status -> STATES.contains(status.getState()) ? STATES.indexOf(status.getState()) : STATES.size());
+    /** Orders down before partly down, degraded, serving and idle. */
+    public static final Comparator<ServiceStatus> WORST_FIRST = Comparator.comparingInt((ServiceStatus status) ->
+                    STATES.contains(status.getState()) ? STATES.indexOf(status.getState()) : STATES.size())
+            .thenComparing(status -> status.getDownPortsCount() == 0);
 
     private static final Comparator<ServiceStatus> BY_PORT = Comparator.comparingInt(
                     (ServiceStatus port) -> port.getListener().getPort())
@@ -160,6 +161,11 @@ public final class ServiceStatuses {
         String first =
                 services.stream().limit(limit).map(ServiceStatus::getService).collect(Collectors.joining(", "));
         return services.size() > limit ? "%s and %d more".formatted(first, services.size() - limit) : first;
+    }
+
+    /** Returns the state of a service's worst port. For that port's clients, a service that is partly down is down. */
+    public static ServiceState worstPortState(ServiceStatus service) {
+        return service.getDownPortsCount() > 0 ? ServiceState.SERVICE_STATE_DOWN : service.getState();
     }
 
     /** Returns true if the state is down or degraded. */

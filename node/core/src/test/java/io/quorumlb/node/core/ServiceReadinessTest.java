@@ -277,7 +277,7 @@ class ServiceReadinessTest {
                 LastCommit.millis(frozen.cluster()) + Duration.ofMinutes(125).toMillis());
         assertTrue(
                 verdict.matches(
-                        "FROZEN for \\d s, last commit (2 h 5 min ago|at an unknown time): no Raft leader, so changes are blocked; forwarding continues"),
+                        "FROZEN for \\d s, last commit \\d+ s ago: no Raft leader, so changes are blocked; forwarding continues"),
                 verdict);
         cluster.log.elect(ClusterFixture.N2);
         cluster.run(SECOND);

@@ -12,6 +12,7 @@ import io.quorumlb.node.api.traffic.NodeReports;
 import io.quorumlb.node.api.traffic.TrafficCollector;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.doctor.QuorumFindings;
 import io.quorumlb.node.peer.PeerLinks;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.node.wire.NeighbourListing;
@@ -59,8 +60,11 @@ record StatusRpcs(
         rpcs.unary(ControlServiceGrpc.getListServicesMethod(), _ -> {
             NodeReports reports = traffic.listeners();
             NodeState state = watch.current();
-            return computeThreads.compute(
-                    () -> CurrentTraffic.addTo(ServiceListing.of(state, rpcs.now()), state, reports));
+            return computeThreads.compute(() -> {
+                var services = ServiceListing.of(state, rpcs.now()).toBuilder();
+                QuorumFindings.loss(state, rpcs.now()).ifPresent(services::setQuorumLoss);
+                return CurrentTraffic.addTo(services.build(), state, reports);
+            });
         });
         rpcs.unary(ControlServiceGrpc.getGetTrafficMethod(), request -> {
             NodeReports reports = request.getIncludeMembers() ? traffic.members() : traffic.listeners();

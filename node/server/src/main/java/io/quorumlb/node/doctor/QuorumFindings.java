@@ -1,6 +1,8 @@
 package io.quorumlb.node.doctor;
 
 import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.node.core.report.ClusterView;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
@@ -9,12 +11,15 @@ import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.proto.v1.QuorumLoss;
+import io.quorumlb.proto.v1.StatusSeverity;
+import io.quorumlb.proto.v1.StatusText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Detects a lost Raft quorum, and a network that would then prevent a takeover. A normal election is not reported. */
-final class QuorumFindings {
+public final class QuorumFindings {
     private QuorumFindings() {}
 
     /**
@@ -48,6 +53,34 @@ final class QuorumFindings {
                                 state.settings().majority(),
                                 state.settings().voters().size(),
                                 silent)));
+    }
+
+    /** Returns what the status tells about a node that has had no leader for longer than an election takes. */
+    public static Optional<QuorumLoss> loss(NodeState state, MonotonicTime now) {
+        if (LastCommit.leaderless(state, now).isZero()) {
+            return Optional.empty();
+        }
+        NodeId self = state.settings().self();
+        Optional<NodeView> leader = leader(ClusterViews.of(state, now));
+        boolean singlePrimary =
+                state.cluster().model().pools().values().stream().anyMatch(Pool::singlePrimary);
+        return Optional.of(QuorumLoss.newBuilder()
+                .setState(StatusText.newBuilder()
+                        .setText(leader.isPresent() ? "no leader" : "no quorum")
+                        .setSeverity(StatusSeverity.STATUS_SEVERITY_ERROR))
+                .addExplanation(leader.map(other -> "%s is cut off from the leader %s, so its view may be outdated."
+                                .formatted(self, other.node()))
+                        .orElseGet(() -> "%s finds no quorum, which needs %d of %d voters. Writes are rejected."
+                                .formatted(
+                                        self,
+                                        state.settings().majority(),
+                                        state.settings().voters().size())))
+                .addExplanation("A member that fails keeps its share of %s, so those clients can fail.%s"
+                        .formatted(
+                                leader.isPresent() ? self + "'s traffic" : "the traffic",
+                                singlePrimary ? " Single-primary pools stop." : ""))
+                .addExplanation((leader.isPresent() ? FindingCode.NO_LEADER : FindingCode.NO_QUORUM).remedy())
+                .build());
     }
 
     private static Optional<Condition> takeoverObstacle(NodeState state) {

@@ -34,6 +34,9 @@ export class ApiError extends Error {
   }
 }
 
+/** The node has sent no complete response in time. */
+export class NoResponse extends Error {}
+
 /**
  * Calls an RPC.
  * @template {keyof Api.Reads} M
@@ -48,19 +51,27 @@ export async function call(method, request) {
     headers: { 'Content-Type': 'application/json', ...(bearer ? { Authorization: `Bearer ${bearer}` } : {}) },
     body: JSON.stringify(request),
     signal: AbortSignal.timeout(TIMEOUT_MILLIS),
-  });
-  if (response.ok) return response.json();
+  }).catch(noResponse);
+  const text = await response.text().catch(noResponse);
+  if (response.ok) return JSON.parse(text);
   const seconds = Number(response.headers.get('Retry-After'));
   if (seconds > 0) retryAt = performance.now() + Math.min(seconds, RETRY_SECONDS_MAX) * 1_000;
-  throw await toError(response);
+  throw toError(response, text);
+}
+
+/**
+ * @param {unknown} cause in the browser's own words, which tell an operator nothing
+ * @returns {never}
+ */
+function noResponse(cause) {
+  throw new NoResponse('no response', { cause });
 }
 
 /**
  * @param {Response} response
- * @returns {Promise<ApiError>}
+ * @param {string} text its body
  */
-async function toError(response) {
-  const text = await response.text();
+function toError(response, text) {
   try {
     const { error } = JSON.parse(text);
     return new ApiError(response.status, error.status, error.message);

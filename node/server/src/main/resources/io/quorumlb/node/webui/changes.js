@@ -18,7 +18,7 @@ export function onOlderChanges(requested) {
   });
 }
 
-/** The changes of one page. After the first request it fetches only the new ones. */
+/** The changes of one page. It fetches them again only if there is a new one, which may merge with older ones. */
 export class Changes {
   /** @param {import('./route.js').Place} scope */
   constructor({ kind, name }) {
@@ -32,18 +32,20 @@ export class Changes {
 
   async load() {
     const size = limit;
-    const afterIndex = size === this.limit ? this.index : '0';
-    const { changes, index } = await call('SearchChanges', { ...this.scope, afterIndex, limit: size + 1 });
-    this.changes = [...changes, ...(afterIndex === '0' ? [] : this.changes)].slice(0, size + 1);
+    const search = (/** @type {string} */ afterIndex) => call('SearchChanges', { ...this.scope, afterIndex, limit: size + 1, mergePorts: true });
+    const since = size === this.limit && this.index !== '0' ? await search(this.index) : undefined;
     // A node that is behind the last response has restarted or has a new log.
-    this.index = Number(index) < Number(afterIndex) ? '0' : index;
+    const unchanged = since?.changes.length === 0 && Number(since.index) >= Number(this.index);
+    const { changes, index } = unchanged ? { ...since, changes: this.changes } : await search('0');
+    this.changes = changes;
+    this.index = index;
     this.limit = size;
   }
 
   show() {
     let latest = Infinity;
-    const rows = this.changes.slice(0, this.limit).map(({ entry: { change, appliedMillis, write }, eventsOmitted }) => {
-      const { summary, reason, millis } = describe(change.events, eventsOmitted);
+    const rows = this.changes.slice(0, this.limit).map(({ entry: { change, appliedMillis, write }, subjects, eventsOmitted }) => {
+      const { summary, reason, millis } = describe(change.events, subjects, eventsOmitted);
       // After a restart, a node has only an upper bound for the time of some entries.
       latest = Math.min(latest, Number(write?.timeMillis ?? 0) || millis || Number(appliedMillis));
       return h('li', { key: change.index },

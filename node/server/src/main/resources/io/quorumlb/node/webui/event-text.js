@@ -5,6 +5,7 @@ import { describeClaim } from './member-text.js';
 
 /** @type {(keyof Api.Event)[]} */
 const OBJECTS = ['segment', 'pool', 'member', 'listener', 'loadBalancer', 'prefixList'];
+const PORTS_MAX = 4;
 
 /**
  * Returns true if the events come from a write, and not from the nodes' observations.
@@ -16,12 +17,13 @@ export function isWritten(events) {
 
 /**
  * @param {Api.Event[]} events the first events of one Raft log entry, at least one
+ * @param {Api.EventSubject[]} subjects one for each event
  * @param {number} omitted the number of its other events
  * @returns {{summary: string, reason: string, millis: number}} millis is 0 if the events have no time
  */
-export function describe(events, omitted) {
+export function describe(events, subjects, omitted) {
   // Gateway addresses of several segments move together, and have the same text.
-  const texts = [...new Set(events.map(text))];
+  const texts = [...new Set(events.map((event, index) => text(event, subjects[index] ?? { name: '', ports: [] })))];
   const more = omitted > 0 ? `, and ${formatInteger(omitted)} more` : '';
   const generation = events.find((event) => event.generation)?.generation;
   return {
@@ -40,15 +42,15 @@ function reason(events) {
   return left?.service?.reason ?? left?.maintenance?.maintenance?.reason ?? '';
 }
 
-/** @type {{[K in keyof Api.Event]-?: (event: NonNullable<Api.Event[K]>) => string}} */
+/** @type {{[K in keyof Api.Event]-?: (event: NonNullable<Api.Event[K]>, subject: Api.EventSubject) => string}} */
 const TEXTS = {
   segment: ({ kind, segment }) => object(kind, 'segment', segment.name),
   pool: ({ kind, pool }) => object(kind, 'pool', pool.name),
   member: ({ kind, member }) => object(kind, 'member', `${member.pool}/${member.name}`),
-  listener: ({ kind, listener }) => object(kind, 'service', listener.name),
+  listener: ({ kind }, { name, ports }) => object(kind, ports.length > 0 ? `${portList(ports)} of service` : 'service', name),
   loadBalancer: ({ kind, loadBalancer }) => object(kind, 'load balancer', loadBalancer.name),
   prefixList: ({ kind, prefixList }) => object(kind, 'prefix list', prefixList.name),
-  generation: ({ pool, eligible, members }) => `pool ${pool}: ${eligible} of ${members} members eligible`,
+  generation: ({ eligible, members }, { name, ports }) => `pool ${name}: ${eligible} of ${members} members eligible${ports.length > 0 ? ` on ${portList(ports)}` : ''}`,
   emptiness: ({ pool, empty }) => (empty ? `pool ${pool} is empty` : `pool ${pool} is no longer empty`),
   service: ({ node, inService }) => `node ${node} is ${inService ? 'in' : 'out of'} service`,
   maintenance: ({ node, maintenance }) => `node ${node} is ${maintenance ? 'in maintenance' : 'no longer in maintenance'}`,
@@ -61,11 +63,19 @@ const TEXTS = {
   timers: ({ pool, member, timers }) => `${pool}/${member}: ${describeTimers(timers)}`,
 };
 
-/** @param {Api.Event} event */
-function text(event) {
+/** @param {string[]} ports */
+function portList(ports) {
+  return ports.length > PORTS_MAX ? `${ports.length} ports` : `${ports.length > 1 ? 'ports' : 'port'} ${ports.join(', ')}`;
+}
+
+/**
+ * @param {Api.Event} event
+ * @param {Api.EventSubject} subject
+ */
+function text(event, subject) {
   const [kind, content] = Object.entries(event)[0] ?? [];
-  const format = /** @type {Record<string, ((content: unknown) => string) | undefined>} */ (TEXTS)[kind ?? ''];
-  return format ? format(content) : 'unknown kind of change';
+  const format = /** @type {Record<string, ((content: unknown, subject: Api.EventSubject) => string) | undefined>} */ (TEXTS)[kind ?? ''];
+  return format ? format(content, subject) : 'unknown kind of change';
 }
 
 /**

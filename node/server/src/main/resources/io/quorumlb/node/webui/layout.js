@@ -1,4 +1,5 @@
-import { escapeControls, h, render, setVisible } from './dom.js';
+import { showTitle } from './connection.js';
+import { h, render, setVisible } from './dom.js';
 import { place } from './route.js';
 import { stateView } from './widgets.js';
 
@@ -19,8 +20,7 @@ export function showHeading({ title, state, detail = '', cluster }) {
   render('detail', detail);
   render('breadcrumb', kind !== 'overview' && [h('a', { href: '/' }, 'Overview'), ` / ${kind}`]);
   if (cluster) render('cluster', cluster);
-  const text = escapeControls([title, state?.text, cluster ?? 'quorumlb'].filter(Boolean).join(' · '));
-  if (document.title !== text) document.title = text;
+  showTitle([title, state?.text].filter(Boolean).join(' · '), cluster);
 }
 
 /** @param {Partial<Record<(typeof SECTIONS)[number], boolean>>} visible */

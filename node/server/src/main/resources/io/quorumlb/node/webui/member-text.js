@@ -1,31 +1,12 @@
 import { duration, enumLabel } from './format.js';
 
 /**
- * Returns whether a member gets traffic. A member that is out on purpose is no fault.
- * @param {Api.MemberMatch} match
- * @returns {{text: string, tone: import('./widgets.js').Tone}}
- */
-export function memberState({ status, primary, standby }) {
-  if (standby) return { text: 'standby', tone: 'idle' };
-  const down = status.observations.filter(({ health }) => health === 'HEALTH_DOWN').length;
-  if (status.effectiveWeight > 0) {
-    const suspect = down > 0 || status.observations.some(({ suspicion }) => suspicion === 'SUSPICION_SUSPECT');
-    if (primary) return { text: 'primary', tone: suspect ? 'warn' : 'good' };
-    if (suspect) return { text: 'suspect', tone: 'warn' };
-    return status.balance?.full ? { text: 'full', tone: 'warn' } : { text: 'serving', tone: 'good' };
-  }
-  if (status.member.admin === 'ADMIN_STATE_DRAINED') return { text: 'drained', tone: 'idle' };
-  return down > status.observations.length / 2 ? { text: 'down', tone: 'bad' } : { text: 'out', tone: 'idle' };
-}
-
-/**
  * Returns the time since a member began or ceased to get traffic. A state that can begin at another time says which is meant.
  * @param {Api.MemberMatch} match
  */
 export function timeInState(match) {
   if (match.stateMillis === undefined) return '';
-  const { text } = memberState(match);
-  const meant = { suspect: 'serving ', full: 'serving ', drained: 'out ' }[text] ?? '';
+  const meant = { suspect: 'serving ', full: 'serving ', outgoing: match.status.effectiveWeight > 0 ? 'serving ' : 'out ', drained: 'out ', deleted: 'out ' }[match.state.text] ?? '';
   return `${meant}for ${match.stateOlder ? 'over ' : ''}${duration(Number(match.stateMillis))}`;
 }
 
@@ -34,11 +15,11 @@ export function timeInState(match) {
  * @param {Api.MemberMatch} match
  * @returns {string} reasons separated by semicolons; empty for a healthy member
  */
-export function memberReason({ status, lastCheck }) {
+export function memberReason({ status, lastCheck, deletion }) {
   const health = healthReason(status);
   const kept = status.keepsConnections ? 'keeps its connections' : '';
   const reported = status.reportedWeight === 0 ? 'reports weight 0' : '';
-  const reasons = [...timerReasons(status.timers), configured(status), reported, lastCheck?.success === false ? '' : health, limitReason(status), kept].filter((text) => text !== '');
+  const reasons = [...timerReasons(status.timers), deletion || configured(status), reported, lastCheck?.success === false ? '' : health, limitReason(status), kept].filter((text) => text !== '');
   return reasons.length === 0 && health === '' && status.effectiveWeight === 0 ? unexplained(status) : reasons.join('; ');
 }
 

@@ -2,12 +2,12 @@ import { call } from './api.js';
 import { h, render, setVisible } from './dom.js';
 import { searchText } from './filters.js';
 import { count, DASH, formatInteger } from './format.js';
-import { memberReason, memberState, timeInState } from './member-text.js';
+import { memberReason, timeInState } from './member-text.js';
 import { parameter, pathOf, place, withParameters } from './route.js';
 import { Table, TRAFFIC_COLUMNS } from './table.js';
-import { choice, labelsView, note, stateView } from './widgets.js';
+import { choice, labelsView, note, statusView, toned } from './widgets.js';
 
-/** The table of members, with each node's view of them. The overview lists only those that are out or suspect. */
+/** The table of members, with each node's view of them. The overview lists only those that are out, suspect or deleted. */
 const ROWS = { overview: 10, service: 50, node: 25 };
 const NODES_NAMED_MAX = 5;
 const PORTS_MAX = 4;
@@ -21,9 +21,9 @@ const COLUMNS = [
   { title: 'State', sort: 'state', cell: (match) => perPort(match, stateLine) },
   { title: 'Last check', cell: (match) => perPort(match, checkLine) },
   { title: 'Address', sort: 'address', cell: ({ status: { member }, ports }) => h('span', { class: 'address' }, ports.length > 0 ? member.address.replace(/:\d+$/, '') : member.address) },
-  { title: 'Seen by nodes', cell: ({ status, unreachable }) => viewsCell(status.observations, unreachable) },
-  { title: 'Weight', sort: 'weight', number: true, cell: ({ status }) => weightCell(status) },
-  { title: 'Slots', sort: 'slots', number: true, cell: ({ status }) => formatInteger(status.slots) },
+  { title: 'Seen by nodes', cell: (match) => perPortIfDifferent(match, ({ status }) => viewsCell(status.observations, match.unreachable)) },
+  { title: 'Weight', sort: 'weight', number: true, cell: (match) => perPortIfDifferent(match, ({ status }) => weightCell(status)) },
+  { title: 'Slots', sort: 'slots', number: true, cell: (match) => perPortIfDifferent(match, ({ status }) => [formatInteger(status.slots)]) },
 ];
 const key = (/** @type {Api.MemberMatch} */ { status }) => String(status.member.id);
 const withoutTraffic = new Table('members', 'member-', COLUMNS, key);
@@ -34,8 +34,8 @@ const withTraffic = new Table('members', 'member-', [...COLUMNS, ...TRAFFIC_COLU
  * @param {import('./route.js').Place} scope
  */
 export function loadMembers({ kind, name }) {
-  if (kind === 'overview') return call('SearchMembers', { troubled: true, withoutTraffic: true, page: withoutTraffic.page(ROWS[kind]) });
-  return call('SearchMembers', { [kind]: name, text: searchText('member'), troubled: onlyTroubled(), page: withTraffic.page(ROWS[kind]) });
+  if (kind === 'overview') return call('SearchMembers', { troubled: true, includeDeleted: true, withoutTraffic: true, page: withoutTraffic.page(ROWS[kind]) });
+  return call('SearchMembers', { [kind]: name, text: searchText('member'), troubled: onlyTroubled(), includeDeleted: true, page: withTraffic.page(ROWS[kind]) });
 }
 
 /**
@@ -77,16 +77,25 @@ function nameCell(match) {
  */
 function perPort(match, line) {
   const { ports } = match;
-  const healthy = (/** @type {Api.MemberMatch} */ port) => Number(memberState(port).tone === 'good');
+  const healthy = (/** @type {Api.MemberMatch} */ port) => Number(toned(port.state).tone === 'good');
   const shown = ports.length > PORTS_MAX ? ports.toSorted((one, other) => healthy(one) - healthy(other)).slice(0, PORTS_MAX) : ports;
   const lines = (ports.length > 0 ? shown : [match]).map((port) => h('span', { class: 'line' }, port.port && [h('span', { class: 'port' }, port.port), ' '], line(port)));
   return [...lines, note(ports.length > shown.length ? `and ${count(ports.length - shown.length, 'more port', 'more ports')}` : '')];
 }
 
+/**
+ * Returns what all ports have in common, or else one line for each.
+ * @param {Api.MemberMatch} match
+ * @param {(port: Api.MemberMatch) => import('./dom.js').Child[]} line
+ */
+function perPortIfDifferent(match, line) {
+  const texts = match.ports.map((port) => JSON.stringify(line(port), (name, value) => (name === 'title' ? undefined : value)));
+  return new Set(texts).size > 1 ? perPort(match, line) : line(match);
+}
+
 /** @param {Api.MemberMatch} match */
 function stateLine(match) {
-  const { tone, text } = memberState(match);
-  return [stateView(tone, text), ' ', h('span', { class: 'muted time' }, timeInState(match))];
+  return [statusView(match.state), ' ', h('span', { class: 'muted time' }, timeInState(match))];
 }
 
 /** @param {Api.MemberMatch} match */

@@ -88,7 +88,7 @@ export function describeMaintenance(maintenance) {
  * Returns true if the responding node has no leader. The cluster's entry then stands for the effects on each node.
  * @param {Api.ClusterStatus} status
  */
-export function isLeaderless({ leaderlessMillis }) {
+function isLeaderless({ leaderlessMillis }) {
   return Number(leaderlessMillis) > 0;
 }
 

@@ -1,13 +1,13 @@
 import { call } from './api.js';
 import { Changes } from './changes.js';
 import { searchText } from './filters.js';
-import { count, formatInteger } from './format.js';
 import { describeSource, showHeading, showSections } from './layout.js';
 import { loadMembers, showMembers } from './members.js';
 import { showNodes } from './nodes.js';
 import { showProblems } from './problems.js';
-import { loadServices, showServices, sum } from './services.js';
+import { loadServices, showServices } from './services.js';
 import { showSimulated, showTraffic, TrafficHistory } from './traffic.js';
+import { toned } from './widgets.js';
 
 /** The overview of the cluster. During a search it shows only the matching services and nodes. */
 export class OverviewPage {
@@ -30,9 +30,9 @@ export class OverviewPage {
       whole && this.changes.load(),
     ]);
     return () => {
-      const { all, traffic } = services;
+      const { traffic } = services;
       const nodes = status.nodes.filter(({ node }) => node.includes(words));
-      showHeading({ ...summary(all), detail: describeSource(status), cluster: status.clusterId });
+      showHeading({ ...summary(services, status), detail: describeSource(status), cluster: status.clusterId });
       const listed = whole ? showProblems(status, status.nodes, services) : undefined;
       showSections({ problems: listed?.any, traffic: whole, services: true, members: Boolean(members?.total), nodes: nodes.length > 0, changes: whole });
       showSimulated(traffic);
@@ -47,14 +47,11 @@ export class OverviewPage {
 }
 
 /**
- * @param {Api.ServiceCounts} counts
- * @returns {{title: string, state: {tone: import('./widgets.js').Tone}}}
+ * A lost quorum outranks the states of the services, which may be outdated.
+ * @param {Api.FoundServices} services
+ * @param {Api.ClusterStatus} status
  */
-function summary(counts) {
-  const { down, degraded, serving, idle } = counts;
-  const active = count(sum(counts) - idle, 'service', 'services');
-  if (down > 0) return { title: `${formatInteger(down)} of ${active} down${degraded > 0 ? `, ${formatInteger(degraded)} degraded` : ''}`, state: { tone: 'bad' } };
-  if (degraded > 0) return { title: `${formatInteger(degraded)} of ${active} degraded`, state: { tone: 'warn' } };
-  if (serving > 0) return { title: `${formatInteger(serving)} of ${active} serving`, state: { tone: 'good' } };
-  return { title: idle > 0 ? `${count(idle, 'service is', 'services are')} idle` : 'No services yet', state: { tone: 'idle' } };
+function summary({ headline }, { quorumLoss }) {
+  const lost = quorumLoss?.state.text.replace(/^./, (letter) => letter.toUpperCase());
+  return { title: lost ? `${lost}: ${headline.text}` : headline.text, state: { tone: toned(quorumLoss?.state ?? headline).tone } };
 }

@@ -1,4 +1,4 @@
-import { ApiError, call } from './api.js';
+import { ApiError, call, NoResponse } from './api.js';
 import { onOlderChanges } from './changes.js';
 import { showConnected, showDisconnected, showSignedOut } from './connection.js';
 import { element, setVisible } from './dom.js';
@@ -74,8 +74,13 @@ async function refresh() {
  */
 function explain(failure) {
   const { kind, name } = page.place;
+  if (failure instanceof NoResponse) {
+    showDisconnected('Not responding', 'This node is not responding. Open the same page on another node.');
+    return 'failed';
+  }
   if (!(failure instanceof ApiError)) {
-    showDisconnected(`This node is not responding: ${failure instanceof Error ? failure.message : failure}. Try another node.`);
+    reportError(failure);
+    showDisconnected('No current data', "This page cannot show the node's response. Reload it, or open it on another node.");
     return 'failed';
   }
   if (failure.needsSignIn) {
@@ -93,6 +98,6 @@ function explain(failure) {
     showConnected();
     return 'ok';
   }
-  showDisconnected(`This node cannot supply current data: ${failure.message}`);
+  showDisconnected('No current data', `This node cannot supply current data: ${failure.message}`);
   return 'failed';
 }

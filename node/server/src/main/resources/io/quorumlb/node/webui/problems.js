@@ -1,9 +1,8 @@
 import { h, render } from './dom.js';
-import { count, duration, formatInteger } from './format.js';
-import { clusterConditions, isLeaderless, nodeProblems, nodeState } from './node-text.js';
+import { count, formatInteger } from './format.js';
+import { clusterConditions, nodeProblems, nodeState } from './node-text.js';
 import { place } from './route.js';
-import { serviceState } from './service-text.js';
-import { linkTo, stateView } from './widgets.js';
+import { linkTo, stateView, toned } from './widgets.js';
 
 /** The list of problems at the top of a page. A fault has one entry, which includes its effects. */
 const NODE_ENTRIES_MAX = 5;
@@ -66,15 +65,14 @@ function worstFirst(one, other) {
  * @param {Api.ClusterStatus} status
  * @returns {Problem | undefined}
  */
-function lostQuorum(status) {
-  if (!isLeaderless(status)) return undefined;
-  const { leaderlessMillis, answeredBy, nodes } = status;
+function lostQuorum({ quorumLoss, nodes }) {
+  if (!quorumLoss) return undefined;
   const lost = nodes.filter(({ reachable }) => !reachable).map(({ node }) => node);
   return {
     key: 'quorum',
-    state: { tone: 'bad', text: 'no leader' },
+    state: toned(quorumLoss.state),
     subject: ['cluster'],
-    reasons: [`${answeredBy} has had no leader for ${duration(Number(leaderlessMillis))}. It cannot commit changes, and what it shows may be outdated.`],
+    reasons: quorumLoss.explanation,
     effects: lost.length > 0 ? [['unreachable: ', ...links('node', lost)]] : [],
     nodes: lost,
   };
@@ -117,7 +115,7 @@ function addEffect({ nodes, services, serviceCount }, entries) {
  */
 function serviceEntry(cause) {
   const { services, serviceCount, reasons, nodes } = cause;
-  return { key: `service ${services[0]} ${nodes}`, state: serviceState(cause), subject: links('service', services, serviceCount), reasons };
+  return { key: `service ${services[0]} ${nodes}`, state: toned(cause.display), subject: links('service', services, serviceCount), reasons };
 }
 
 /**

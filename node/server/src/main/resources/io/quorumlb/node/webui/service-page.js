@@ -7,10 +7,10 @@ import { loadMembers, showMembers } from './members.js';
 import { showNodes } from './nodes.js';
 import { showProblems } from './problems.js';
 import { pathOf } from './route.js';
-import { forwardingMode, handshakeShares, isTroubled, serviceState, servingPool } from './service-text.js';
+import { forwardingMode, isTroubled, servingPool } from './service-text.js';
 import { showSlots } from './slots.js';
 import { showSimulated, showTraffic, TrafficHistory } from './traffic.js';
-import { factsView, linkTo, stateView } from './widgets.js';
+import { factsView, linkTo, statusView, toned } from './widgets.js';
 
 /** The page of one service. */
 export class ServicePage {
@@ -29,7 +29,7 @@ export class ServicePage {
     const { services: [match], traffic } = found;
     if (!match) throw new Error('the response lacks the service');
     const service = match.status;
-    const { listener } = service;
+    const { listener, display } = service;
     const poolName = servingPool(listener);
     const [status, members] = await Promise.all([
       call('GetClusterStatus', { brief: true, pool: poolName }),
@@ -41,7 +41,7 @@ export class ServicePage {
     const poolStatus = status.pools.find(({ name }) => name === poolName);
     const { pool, slots } = await this.loadPool(poolName, `${poolStatus?.generation} ${this.changes.changes[0]?.entry.change.index} ${handovers(status, poolStatus)}`);
     return () => {
-      showHeading({ title: this.place.name, state: serviceState(service), detail: describeSource(status), cluster: status.clusterId });
+      showHeading({ title: display.port ? `Port ${display.port} of ${service.service}` : this.place.name, state: toned(display.state), detail: describeSource(status), cluster: status.clusterId });
       const problems = showProblems(status, [], found).any;
       showSections({ facts: true, problems, traffic: true, members: true, nodes: true, slots: slots.owners.length > 0, changes: true });
       render('facts', factsView([...serviceFacts(match), ...poolFacts(listener, pool)]));
@@ -49,7 +49,7 @@ export class ServicePage {
       showTraffic(found, this.history.points);
       showMembers(members, status);
       showNodes(status.nodes, status, traffic, { pool: poolStatus });
-      render('slots-scope', match.ports.some((port) => servingPool(port.listener) !== poolName) && `of port ${portName(listener)}`);
+      render('slots-scope', match.ports.some((port) => servingPool(port.listener) !== poolName) && `of port ${match.ports[0]?.display.port}`);
       showSlots(slots);
       this.changes.show();
     };
@@ -82,19 +82,19 @@ function handovers({ nodes, answeredBy }, pool) {
  * @param {Api.ServiceMatch} match
  * @returns {Parameters<typeof factsView>[0]}
  */
-function serviceFacts({ status: service, address, ports }) {
-  const { listener, vipOwned, vipOwner, vipProvisionalHolder, nodes, serving, wanted, sinceMillis } = service;
+function serviceFacts({ status: service, address, ports, wholeService }) {
+  const { listener, vipOwned, vipOwner, vipProvisionalHolder, nodes, sinceMillis, display } = service;
   const holder = vipProvisionalHolder || vipOwner;
   const owner = holder ? [vipProvisionalHolder ? 'ARP/ND, provisionally by ' : 'ARP/ND, by ', linkTo('node', holder)] : 'ARP/ND, no owner';
-  const shares = handshakeShares(service);
   const labels = labelTexts(listener.labels).flatMap((label) => [h('a', { class: 'label', href: `/?${new URLSearchParams({ label })}` }, label), ' ']);
   return [
+    ['Service', wholeService && [linkTo('service', wholeService.service), ' ', statusView(wholeService.display.state)]],
     ['Address', address],
     ['Ports', ports.map(portView)],
     ['Announced', vipOwned ? owner : `BGP, by ${nodes} ${nodes === 1 ? 'node' : 'nodes'}`],
     ['Forwarding', forwardingMode(service)],
-    ['Members', `${formatInteger(serving)} of ${formatInteger(wanted)} serving${sinceMillis === '0' ? '' : ` since ${formatTime(Number(sinceMillis))}`}`],
-    ['Handshakes', shares ? `${shares.atOnce} at once, ${shares.rest}` : service.handshakes && 'too few to judge; the state follows from the checks'],
+    ['Serving', `${display.membersPhrase}${sinceMillis === '0' ? '' : `, since ${formatTime(Number(sinceMillis))}`}`],
+    ['Handshakes', display.handshakes],
     ['Rate limit', listener.maxNewConnectionsPerSecond > 0 && `${formatInteger(listener.maxNewConnectionsPerSecond)} new connections/s per node`],
     ['Limit per client', listener.maxNewConnectionsPerSecondPerClient > 0 && `${formatInteger(listener.maxNewConnectionsPerSecondPerClient)} new connections/s per node`],
     ['Notes', [...(isTroubled(service) ? [] : service.reasons), ...service.notes].join('; ')],
@@ -107,15 +107,9 @@ function serviceFacts({ status: service, address, ports }) {
  * Returns the state of one port, with a link to the page of its listener unless that has the service's name.
  * @param {Api.Service} port
  */
-function portView(port) {
-  const { listener, service, serving, wanted, targetPort } = port;
-  const name = listener.name === service ? portName(listener) : h('a', { href: pathOf('service', listener.name) }, portName(listener));
-  return h('span', { class: 'line' }, name, targetPort > 0 && targetPort !== listener.port && `→${targetPort}`, ' ', stateView(serviceState(port).tone, serviceState(port).text), ` ${serving}/${wanted}`);
-}
-
-/** @param {Api.Listener} listener */
-function portName({ protocol, port, portLast }) {
-  return `${port || 'all'}${portLast > port ? `-${portLast}` : ''}${protocol === 'PROTOCOL_UDP' ? '/udp' : ''}`;
+function portView({ listener, service, targetPort, display: { port, state, members } }) {
+  const name = listener.name === service ? port : h('a', { href: pathOf('service', listener.name) }, port);
+  return h('span', { class: 'line' }, name, targetPort > 0 && targetPort !== listener.port && `→${targetPort}`, ' ', statusView(state), ` ${members}`);
 }
 
 /**

@@ -3,9 +3,9 @@ import { element, h, render } from './dom.js';
 import { searchText } from './filters.js';
 import { count, DASH, formatInteger } from './format.js';
 import { parameter, pathOf, withParameters } from './route.js';
-import { forwardingMode, handshakeShares, serviceState } from './service-text.js';
+import { forwardingMode } from './service-text.js';
 import { Table, TRAFFIC_COLUMNS } from './table.js';
-import { choice, labelsView, linkTo, note, stateView } from './widgets.js';
+import { choice, labelsView, linkTo, note, statusView } from './widgets.js';
 
 /** The table of services. The node searches, sorts and pages, so a refresh costs one page whatever the number of services. */
 const ROWS = 25;
@@ -16,10 +16,10 @@ const STATES = /** @type {const} */ (['down', 'degraded', 'serving', 'idle']);
 /** @type {import('./table.js').Column<Api.ServiceMatch & {explained: boolean}>[]} */
 const COLUMNS = [
   { title: 'Service', sort: 'name', cell: nameCell },
-  { title: 'State', sort: 'state', cell: ({ status }) => stateView(serviceState(status).tone, serviceState(status).text) },
+  { title: 'State', sort: 'state', cell: ({ status }) => statusView(status.display.state) },
   { title: 'Address', sort: 'address', cell: addressCell },
-  { title: 'Members', number: true, cell: ({ status }) => `${status.serving}/${status.wanted}` },
-  { title: 'At once', number: true, cell: handshakesCell },
+  { title: 'Members', number: true, cell: ({ status }) => status.display.members },
+  { title: 'At once', number: true, cell: ({ status }) => status.display.atOnce || DASH },
   ...TRAFFIC_COLUMNS,
 ];
 const table = new Table('services', '', COLUMNS, ({ status }) => status.service);
@@ -31,7 +31,7 @@ const table = new Table('services', '', COLUMNS, ({ status }) => status.service)
  */
 export async function loadServices(node) {
   const state = `SERVICE_STATE_${(chosenState() ?? 'unspecified').toUpperCase()}`;
-  const request = { text: searchText('q'), state, node, page: table.page(ROWS) };
+  const request = { text: searchText('q'), state, byWorstPort: true, node, page: table.page(ROWS) };
   try {
     return await call('SearchServices', { ...request, labelSelector: parameter('label') });
   } catch (failure) {
@@ -60,18 +60,12 @@ export function showServices(result, explained) {
 }
 
 /** @param {Api.ServiceCounts} counts */
-export function sum({ down, degraded, serving, idle }) {
+function sum({ down, degraded, serving, idle }) {
   return down + degraded + serving + idle;
 }
 
 function chosenState() {
   return STATES.find((state) => state === parameter('state'));
-}
-
-/** @param {Api.ServiceMatch} match */
-function handshakesCell({ status }) {
-  const shares = handshakeShares(status);
-  return [shares?.atOnce ?? DASH, note(shares && shares.atOnce !== '100%' ? shares.rest : '')];
 }
 
 /** @param {Api.ServiceMatch} match */
@@ -81,12 +75,13 @@ function addressCell({ status: service, address }) {
 }
 
 /** @param {Api.ServiceMatch & {explained: boolean}} match */
-function nameCell({ status: { service, listener, reasons, notes }, matchingMember, matchingMemberAddress, explained }) {
+function nameCell({ status: { service, listener, reasons, notes, display }, matchingMember, matchingMemberAddress, explained }) {
   const href = `${pathOf('service', service)}?${new URLSearchParams({ member: matchingMemberAddress })}`;
   return [
     linkTo('service', service),
     ...labelsView(listener.labels),
     matchingMember && h('span', { class: 'note' }, 'member ', h('a', { href }, `${matchingMember} ${matchingMemberAddress}`)),
     note((explained ? undefined : reasons[0]) ?? notes[0] ?? ''),
+    note(display.handshakesNote),
   ];
 }

@@ -55,10 +55,10 @@ function showShares({ members, owners, elders, lastChange }) {
     .map((member, index) => ({ ...member, index, change: before.size ? member.slots - (before.get(member.id) ?? 0) : 0 }))
     .toSorted((one, other) => Math.abs(other.change) - Math.abs(one.change) || one.index - other.index);
   const cell = (/** @type {string} */ title, /** @type {string | number} */ text) => h('td', { class: 'number', 'data-title': title }, text);
-  render('shares', shares.slice(0, ROWS).map(({ id, index, name, retired, slots, change }) => h('tr', { key: id },
+  render('shares', shares.slice(0, ROWS).map(({ id, index, name, retired, outgoing, slots, change }) => h('tr', { key: id },
     h('th', { scope: 'row' },
       h('span', { class: 'swatch', '--swatch': `light-dark(${colour(index, false)}, ${colour(index, true)})` }, letter(index)),
-      name ? ` ${name}${retired ? ' (deleted)' : ''}` : ` deleted ${id}`),
+      name ? ` ${name}${retired ? ` (${outgoing ? 'outgoing' : 'deleted'})` : ''}` : ` deleted ${id}`),
     cell('Share', `${((100 * slots) / owners.length).toFixed(1)} %`),
     cell('Last change', change > 0 ? `+${change}` : String(change).replace('-', '−')),
     cell('In handover', handover.get(id) ?? DASH))));

@@ -6,6 +6,22 @@ import { pathOf } from './route.js';
 
 /** @typedef {'good' | 'warn' | 'bad' | 'idle'} Tone */
 
+/** @type {Record<string, Tone>} */
+const TONES = { STATUS_SEVERITY_GOOD: 'good', STATUS_SEVERITY_WARNING: 'warn', STATUS_SEVERITY_ERROR: 'bad' };
+
+/**
+ * Returns the text and the colour of a state that the node has decided.
+ * @param {Api.StatusText} state
+ */
+export function toned({ text, severity }) {
+  return { text, tone: TONES[severity] ?? 'idle' };
+}
+
+/** @param {Api.StatusText} state */
+export function statusView(state) {
+  return stateView(toned(state).tone, state.text);
+}
+
 /**
  * Returns a state. Its marker differs in shape as well as in colour.
  * @param {Tone} tone

@@ -87,6 +87,18 @@ class SearchTest {
                         Map.entry("team=", "shop dns"),
                         Map.entry("tcp rack=b7", "shop"),
                         Map.entry("www cart2", ""),
+                        Map.entry("10.99.0.1", ""),
+                        Map.entry("10.99.0.", "shop www dns"),
+                        Map.entry("10.20.0.11", ""),
+                        Map.entry("10.20.0.110", "shop"),
+                        Map.entry("10.20.0.2:80", ""),
+                        Map.entry("10.20.0.2:", "www"),
+                        Map.entry(":44", ""),
+                        Map.entry(":443", "shop"),
+                        Map.entry("team=sale", ""),
+                        Map.entry("eam=sales", ""),
+                        Map.entry("=sales", "shop"),
+                        Map.entry("rack=b", ""),
                         Map.entry(".*", ""))
                 .forEach((text, names) -> assertEquals(
                         names, services(SearchServicesRequest.newBuilder().setText(text)), text));

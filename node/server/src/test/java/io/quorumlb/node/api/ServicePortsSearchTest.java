@@ -22,6 +22,8 @@ import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
 import io.quorumlb.proto.v1.ServiceTraffic;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.StatusSeverity;
+import io.quorumlb.proto.v1.StatusText;
 import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.util.Collections;
@@ -131,6 +133,9 @@ class ServicePortsSearchTest {
                         .setState(ServiceState.SERVICE_STATE_DEGRADED)
                         .addAllServices(List.of("shop", "www"))
                         .setServiceCount(2)
+                        .setDisplay(StatusText.newBuilder()
+                                .setText("degraded")
+                                .setSeverity(StatusSeverity.STATUS_SEVERITY_WARNING))
                         .addReasons("shop: a: silent, seen by 1 of 1 nodes")
                         .addReasons("www: be1: silent, seen by 1 of 1 nodes")
                         .build()),

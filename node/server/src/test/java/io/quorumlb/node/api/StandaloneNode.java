@@ -104,6 +104,9 @@ final class StandaloneNode implements AutoCloseable {
     /** The start of ADDRESS:PORT of those that do not, whatever the others do. */
     volatile String silentMember = "";
 
+    /** A port on which no member answers; 0 for none. */
+    volatile int silentPort;
+
     /** What its switch does with a packet. */
     volatile PacketTracing.Tracer question = PacketPath::predicted;
 
@@ -304,6 +307,7 @@ final class StandaloneNode implements AutoCloseable {
         switch (effect) {
             case NodeEffect.Probe(var target) -> {
                 boolean answers = membersAnswer
+                        && target.key().port() != silentPort
                         && (silentMember.isEmpty() || !target.key().toString().startsWith(silentMember));
                 inbox.deliver(new NodeEvent.ProbeFinished(
                         target.memberId(),

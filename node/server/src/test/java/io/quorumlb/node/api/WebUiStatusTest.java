@@ -148,6 +148,14 @@ class WebUiStatusTest extends WebUiFixture {
         close();
         start(StandaloneNode.ofThree(new Leadership.Leading(1), new TreeMap<>()));
         var _ = node.api()
+                .apply(ApplyRequest.newBuilder()
+                        .setSite(Site.newBuilder()
+                                .addSegments(SampleRequests.SEGMENT.getSegment().toBuilder()
+                                        .addGateways(Gateway.newBuilder()
+                                                .setNode("n1")
+                                                .setAddress("10.20.0.250"))))
+                        .build());
+        var _ = node.api()
                 .updatePool(UpdatePoolRequest.newBuilder()
                         .setPool(Pool.newBuilder().setName("web").setForwarding(Forwarding.FORWARDING_SOURCE_NAT))
                         .setUpdateMask(FieldMask.newBuilder().addPaths("forwarding"))
@@ -167,7 +175,7 @@ class WebUiStatusTest extends WebUiFixture {
                     TimeUnit.MILLISECONDS);
             browser.await("#facts", "Handshakes\\s+70% at once, 30% after a retry, 1% failed");
             open("/");
-            browser.await("#services", "www.*70%\\s+30% after a retry, 1% failed");
+            browser.await("#services", "www.*handshakes: 70% at once, 30% after a retry, 1% failed.*\\s70%\\s");
         }
     }
 
@@ -266,9 +274,9 @@ class WebUiStatusTest extends WebUiFixture {
     void showsTrafficWithDashesForWhatAModeLacks() throws IOException {
         var services = new SampleServices(node);
         open("/");
-        browser.await("#services", "shop.*2/2\\s+1,234\\s+12.3\\s+2 Mbit/s\\s+20 Mbit/s");
-        browser.await("#services", "www.*2/2\\s+–\\s+–\\s+5 Mbit/s\\s+50 Mbit/s");
-        browser.await("#services", "dns.*0/0\\s+–\\s+–\\s+0 bit/s\\s+–");
+        browser.await("#services", "shop.*2/2\\s+–\\s+1,234\\s+12.3\\s+2 Mbit/s\\s+20 Mbit/s");
+        browser.await("#services", "www.*2/2\\s+–\\s+–\\s+–\\s+5 Mbit/s\\s+50 Mbit/s");
+        browser.await("#services", "dns.*0/0\\s+–\\s+–\\s+–\\s+0 bit/s\\s+–");
         browser.await("#bits-figure", "in\\s+7 Mbit/s\\s+out\\s+70 Mbit/s");
         assertEquals(
                 "Open connections in the last 15 minutes: between 410 and 1,000",
@@ -309,7 +317,8 @@ class WebUiStatusTest extends WebUiFixture {
         browser.await("#headline", "1 of 1 service serving");
         int was = port.listening().getFirst().getPort();
         port.close();
-        browser.await("#lost", "This node is not responding");
+        browser.await("#lost", "^This node is not responding. Open the same page on another node.$");
+        assertEquals("Not responding · site", evaluate("document.title"));
         browser.await("#lost-age", "Last updated at [0-9: -]+, \\d+ s ago");
         assertEquals(
                 "stale false",
@@ -321,6 +330,7 @@ class WebUiStatusTest extends WebUiFixture {
         serve(node, was);
         browser.await("#headline", "www serving");
         run("await page.locator('#warning').waitFor({ state: 'hidden' });");
+        assertEquals("www · serving · site", evaluate("document.title"));
     }
 
     /** The page gets its own clock, so that a minute passes at once. */
@@ -340,12 +350,14 @@ class WebUiStatusTest extends WebUiFixture {
                 await setHidden(true);
                 await own.clock.runFor(60000);
                 const calls = await own.evaluate(() => window.calls);
+                const title = await own.title();
                 await setHidden(false);
                 const warning = await own.locator('#warning').innerText();
                 await own.close();
-                return { calls, warning };
+                return { calls, title, warning };
                 """.formatted(port.listening().getFirst().getPort()));
         assertEquals(0, seen.get("calls").asInt());
+        assertEquals("Paused · site", seen.get("title").asString());
         assertTrue(
                 seen.get("warning").asString().startsWith("This page is out of date. Last updated at"), seen::toString);
     }

@@ -6,6 +6,7 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.pipeline.ReadBack;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Reports the age of the last commit and the time for which the cluster has had no leader. */
@@ -40,7 +41,6 @@ public final class LastCommit {
         if (leaderless.isZero()) {
             return view.summary();
         }
-        long last = millis(state.cluster());
         String unreachable = view.nodes().stream()
                 .filter(node -> !node.reachable())
                 .map(node -> "; %s %s".formatted(node.node(), ClusterViews.describeUnreachable(node)))
@@ -48,11 +48,23 @@ public final class LastCommit {
         return "FROZEN for %s, last commit %s: no Raft leader, so changes are blocked; %s%s"
                 .formatted(
                         format(leaderless),
-                        last == 0
-                                ? "at an unknown time"
-                                : format(Duration.ofMillis(Math.max(0, wallMillis - last))) + " ago",
+                        age(state, now, wallMillis)
+                                .map(age -> format(age) + " ago")
+                                .orElse("at an unknown time"),
                         describeForwarding(state),
                         unreachable);
+    }
+
+    /** Many entries have no timestamp, such as those of a failover. A node knows their age if it saw them commit. */
+    private static Optional<Duration> age(NodeState state, MonotonicTime now, long wallMillis) {
+        long stamped = millis(state.cluster());
+        return state.log()
+                .clock()
+                .committedAt()
+                .map(now::since)
+                .or(() -> stamped == 0
+                        ? Optional.empty()
+                        : Optional.of(Duration.ofMillis(Math.max(0, wallMillis - stamped))));
     }
 
     private static String describeForwarding(NodeState state) {

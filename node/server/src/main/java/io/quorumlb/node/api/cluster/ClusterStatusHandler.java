@@ -17,6 +17,7 @@ import io.quorumlb.node.core.report.LastCommit;
 import io.quorumlb.node.core.report.WitnessWarnings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.doctor.QuorumFindings;
 import io.quorumlb.node.wire.ObservationCodec;
 import io.quorumlb.node.wire.ReportCodec;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
@@ -51,6 +52,7 @@ public final class ClusterStatusHandler {
         if (state.cluster().supports(Feature.PROVISIONAL_TAKEOVER)) {
             response.setProvisionalTakeover(state.cluster().allowsProvisionalTakeover());
         }
+        QuorumFindings.loss(state, now).ifPresent(response::setQuorumLoss);
         WitnessWarnings.missing(state.settings()).ifPresent(response::addWarnings);
         response.addAllVips(VipListing.all(state, now));
         view.nodes().forEach(node -> response.addNodes(toWire(state, node)));

@@ -3,6 +3,7 @@ package io.quorumlb.node.api.pool;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.edit.Compaction;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -178,6 +179,9 @@ public final class Listings {
                         .setWeight(member.weight())
                         .setEffectiveWeight(member.effectiveWeight())
                         .setSlots(slots.getOrDefault(member.id(), 0))
+                        .setOutgoing(Optional.ofNullable(members.get(member.id()))
+                                .filter(known -> OutgoingMembers.contains(state.cluster(), known))
+                                .isPresent())
                         .setRetired(Optional.ofNullable(members.get(member.id()))
                                 .filter(Member::retired)
                                 .isPresent())));

@@ -9,9 +9,11 @@ import io.quorumlb.node.api.event.ListChangesHandler;
 import io.quorumlb.node.api.request.NodeNames;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.proto.v1.ChangeMatch;
 import io.quorumlb.proto.v1.SearchChangesRequest;
 import io.quorumlb.proto.v1.SearchChangesResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -21,6 +23,8 @@ import java.util.stream.Stream;
 /** Handles SearchChanges. */
 public final class ChangeSearch {
     private static final int EVENTS_MAX = 3;
+
+    private record Row(ChangeJournal.Entry entry, List<PortMerge.Event> events) {}
 
     private ChangeSearch() {}
 
@@ -38,21 +42,38 @@ public final class ChangeSearch {
         long after = Long.compareUnsigned(request.getAfterIndex(), end) < 0 ? request.getAfterIndex() : end;
         ChangeJournal.Page page = journal.after(after, Duration.ZERO);
         var response = SearchChangesResponse.newBuilder().setIndex(page.index());
+        var ports = new PortMerge(state.cluster().model());
+        List<Row> rows = new ArrayList<>();
         for (ChangeJournal.Entry entry : page.entries().reversed()) {
-            if (response.getChangesCount() == limit) {
+            // The other ports of the last row may follow.
+            if (rows.size() >= limit
+                    && rows.get(limit - 1).entry().appliedMillis() - entry.appliedMillis() > PortMerge.WINDOW_MILLIS) {
                 break;
             }
             List<ClusterChange> matching =
                     entry.changes().stream().filter(filter).toList();
-            if (!matching.isEmpty()) {
-                List<ClusterChange> first = matching.subList(0, Math.min(matching.size(), EVENTS_MAX));
-                response.addChangesBuilder()
-                        .setEntry(ListChangesHandler.toWire(new ChangeJournal.Entry(
-                                entry.index(), entry.revision(), first, entry.appliedMillis(), entry.write())))
-                        .setEventsOmitted(matching.size() - first.size());
+            var events = request.getMergePorts() ? ports.merge(entry, matching) : ports.separate(entry, matching);
+            if (!events.isEmpty()) {
+                rows.add(new Row(entry, events));
             }
         }
+        rows.stream().limit(limit).map(ChangeSearch::toWire).forEach(response::addChanges);
         return response.build();
+    }
+
+    private static ChangeMatch toWire(Row row) {
+        ChangeJournal.Entry entry = row.entry();
+        List<PortMerge.Event> first = row.events().stream().limit(EVENTS_MAX).toList();
+        return ChangeMatch.newBuilder()
+                .setEntry(ListChangesHandler.toWire(new ChangeJournal.Entry(
+                        entry.index(),
+                        entry.revision(),
+                        first.stream().map(PortMerge.Event::change).toList(),
+                        entry.appliedMillis(),
+                        entry.write())))
+                .addAllSubjects(first.stream().map(PortMerge.Event::subject).toList())
+                .setEventsOmitted(row.events().size() - first.size())
+                .build();
     }
 
     private static Predicate<ClusterChange> filter(NodeState state, SearchChangesRequest request) {

@@ -1,5 +1,7 @@
 package io.quorumlb.node.api.search;
 
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.machine.state.DepartingMembers;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -14,9 +16,13 @@ import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.wire.ObservationCodec;
 import io.quorumlb.proto.v1.MemberMatch;
+import io.quorumlb.proto.v1.MemberMatchOrBuilder;
 import io.quorumlb.proto.v1.SearchMembersRequest;
 import io.quorumlb.proto.v1.SearchMembersResponse;
+import io.quorumlb.proto.v1.StatusSeverity;
+import io.quorumlb.proto.v1.StatusText;
 import io.quorumlb.proto.v1.TrafficStats;
+import io.quorumlb.service.MemberState;
 import io.quorumlb.service.ServiceAddresses;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Handles SearchMembers. A server is one result, whatever the number of its port pools. Only the requested page gets a full status. */
 public final class MemberSearch {
@@ -36,6 +43,7 @@ public final class MemberSearch {
     /** Worst first. */
     private enum State {
         FAILED,
+        DELETED,
         SUSPECT,
         SERVING,
         STANDBY,
@@ -69,25 +77,41 @@ public final class MemberSearch {
         List<Pool> pools = pools(model, named);
         Map<Integer, Member> originals = new HashMap<>();
         pools.stream().filter(Pool::portPool).forEach(pool -> originals.putAll(model.originalsOf(pool)));
-        Map<Integer, List<Entry>> byServer = new LinkedHashMap<>();
+        Map<Member, List<Entry>> byServer = new LinkedHashMap<>();
+        Map<String, Member> deleted = new HashMap<>();
         var unhealthy = new UnhealthyMemberFilter(state, now);
         var observations = new Observations(state, now);
         for (Pool pool : pools) {
-            for (Entry entry : entries(state, pool, unhealthy, observations)) {
-                int server = originals
-                        .getOrDefault(entry.member().id(), entry.member())
-                        .id();
+            List<Member> members = request.getIncludeDeleted()
+                    ? withDeleted(state.cluster(), pool.id())
+                    : model.presentMembersOf(pool.id());
+            for (Entry entry : entries(state, pool, members, unhealthy, observations)) {
+                Member server = originals.getOrDefault(entry.member().id(), entry.member());
+                // A deleted member may have left the model, which then no longer links its copies.
+                if (server.retired()
+                        && !model.portPoolsOf(pool.configuredName()).isEmpty()) {
+                    Member first = server;
+                    server = deleted.computeIfAbsent(
+                            pool.configuredName() + "/" + server.key().address(), _ -> first);
+                }
                 byServer.computeIfAbsent(server, _ -> new ArrayList<>()).add(entry);
             }
         }
+        Map<Integer, List<Integer>> targets = new HashMap<>();
+        Function<Pool, List<Integer>> targetsOf = pool -> targets.computeIfAbsent(
+                pool.id(),
+                id -> model.listenersReaching(id).stream()
+                        .filter(listener -> named.isEmpty() || named.contains(listener))
+                        .flatMap(listener -> SearchWord.targets(listener.traffic()).stream())
+                        .distinct()
+                        .toList());
         List<Result> results = new ArrayList<>();
-        byServer.forEach((id, entries) -> {
-            Member server = model.members().find(id).orElseThrow();
+        byServer.forEach((server, entries) -> {
             // Within one service, its pool's name would match every member.
             boolean matches = words.stream()
-                    .allMatch(word -> word.matches(server)
+                    .allMatch(word -> word.matches(server, List.of())
                             || entries.stream()
-                                    .anyMatch(entry -> word.matches(entry.member())
+                                    .anyMatch(entry -> word.matches(entry.member(), targetsOf.apply(entry.pool()))
                                             || (named.isEmpty()
                                                     && word.occursIn(
                                                             entry.pool().configuredName()))));
@@ -117,6 +141,14 @@ public final class MemberSearch {
         return response.build();
     }
 
+    /** Returns the members of a pool, and then the deleted ones that still have traffic. */
+    static List<Member> withDeleted(ClusterState cluster, int poolId) {
+        return Stream.concat(
+                        cluster.model().presentMembersOf(poolId).stream(),
+                        DepartingMembers.of(cluster, poolId).stream())
+                .toList();
+    }
+
     /** Returns the pools of the listeners, or of all. A service's port without a listener has no health to report. */
     private static List<Pool> pools(Model model, List<Listener> named) {
         if (!named.isEmpty()) {
@@ -133,7 +165,11 @@ public final class MemberSearch {
     }
 
     private static List<Entry> entries(
-            NodeState state, Pool pool, UnhealthyMemberFilter unhealthy, Observations observations) {
+            NodeState state,
+            Pool pool,
+            List<Member> members,
+            UnhealthyMemberFilter unhealthy,
+            Observations observations) {
         Map<Integer, Integer> weights = new HashMap<>();
         state.cluster()
                 .generation(pool.id())
@@ -141,8 +177,12 @@ public final class MemberSearch {
                         generation.members().forEach(member -> weights.put(member.id(), member.effectiveWeight())));
         boolean hasPrimary = pool.singlePrimary() && weights.values().stream().anyMatch(weight -> weight > 0);
         List<Entry> entries = new ArrayList<>();
-        for (Member member : state.cluster().model().presentMembersOf(pool.id())) {
+        for (Member member : members) {
             int weight = weights.getOrDefault(member.id(), 0);
+            if (member.retired()) {
+                entries.add(new Entry(pool, member, State.DELETED, weight));
+                continue;
+            }
             State found = unhealthy.test(member) ? troubledState(state, member, weight) : State.SERVING;
             if (found == State.FAILED && hasPrimary && (!pool.healthyStandbys() || !isSeenDown(observations, member))) {
                 found = State.STANDBY;
@@ -159,6 +199,10 @@ public final class MemberSearch {
         match.getStatusBuilder()
                 .setMember(ModelCodec.toWire(result.server(), model).toBuilder()
                         .setAddress(result.worst().member().key().toString()));
+        match.setDeletion(MemberState.deletion(match.getStatus().toBuilder()
+                .setMember(ModelCodec.toWire(result.server(), model).toBuilder()
+                        .setPool(result.worst().pool().configuredName()))
+                .build()));
         result.traffic().ifPresent(match.getStatusBuilder()::setTraffic);
         if (result.entries().size() > 1) {
             var listeners = result.entries().stream()
@@ -185,6 +229,7 @@ public final class MemberSearch {
                 .setStatus(statuses.status(entry.member()))
                 .setPrimary(entry.pool().singlePrimary() && entry.weight() > 0)
                 .setStandby(entry.state() == State.STANDBY);
+        match.setState(display(match));
         MemberSince.of(state.cluster().history().getOrDefault(entry.pool().id(), List.of()), id)
                 .ifPresent(since -> match.setStateMillis(Math.max(0, System.currentTimeMillis() - since.millis()))
                         .setStateOlder(since.older()));
@@ -195,6 +240,18 @@ public final class MemberSearch {
                         .setDetail(last.detail())
                         .setAgeMillis(ObservationCodec.millis(last.age())));
         return match;
+    }
+
+    /** In a single-primary pool, the role takes the place of the state's name. */
+    private static StatusText display(MemberMatchOrBuilder match) {
+        StatusText state = MemberState.of(match.getStatus()).display();
+        if (match.getStandby()) {
+            return StatusText.newBuilder()
+                    .setText("standby")
+                    .setSeverity(StatusSeverity.STATUS_SEVERITY_NEUTRAL)
+                    .build();
+        }
+        return match.getPrimary() ? state.toBuilder().setText("primary").build() : state;
     }
 
     private static State troubledState(NodeState state, Member member, int weight) {

@@ -8,6 +8,7 @@ import io.quorumlb.proto.v1.SearchServicesResponse;
 import io.quorumlb.proto.v1.ServiceProblem;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
+import io.quorumlb.service.ServiceDisplays;
 import io.quorumlb.service.ServiceStatuses;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,7 +37,7 @@ final class ServiceProblems {
     private final Map<ServiceStatus, List<IpAddress>> failedServers = new LinkedHashMap<>();
 
     /** Services share a problem if they have the same state and cause: a VIP's owner, a server, or else their reasons. */
-    private record Key(ServiceState state, String cause) {}
+    private record Key(ServiceState state, ServiceState worstPort, String cause) {}
 
     /**
      * Finds the problems.
@@ -119,7 +120,9 @@ final class ServiceProblems {
                                     .thenComparing(Comparator.naturalOrder()))
                             .map(IpAddress::toString))
                     .orElseGet(() -> service.getReasonsList().toString());
-            groups.computeIfAbsent(new Key(service.getState(), cause), _ -> new ArrayList<>())
+            groups.computeIfAbsent(
+                            new Key(service.getState(), ServiceStatuses.worstPortState(service), cause),
+                            _ -> new ArrayList<>())
                     .add(service);
         });
         Set<String> omitted = new HashSet<>();
@@ -144,6 +147,7 @@ final class ServiceProblems {
                 group, ServiceStatus::getReasonsList, some -> ServiceStatuses.names(some, LABEL_NAMES_MAX));
         return ServiceProblem.newBuilder()
                 .setState(group.getFirst().getState())
+                .setDisplay(ServiceDisplays.state(group))
                 .addAllServices(group.stream()
                         .limit(NAMES_MAX)
                         .map(ServiceStatus::getService)

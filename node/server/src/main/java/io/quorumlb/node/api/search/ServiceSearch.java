@@ -20,16 +20,20 @@ import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
 import io.quorumlb.proto.v1.TrafficStats;
 import io.quorumlb.service.ServiceAddresses;
+import io.quorumlb.service.ServiceDisplays;
 import io.quorumlb.service.ServiceStatuses;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Handles SearchServices. */
@@ -50,18 +54,22 @@ public final class ServiceSearch {
                             .thenComparingInt(
                                     result -> result.status().getListener().getPort()));
 
+    private final ClusterState cluster;
     private final Model model;
     private final List<SearchWord> words;
 
     /** Many listeners can share one large pool. */
     private final Map<PoolWord, Optional<Member>> firstMembers = new HashMap<>();
 
-    private record PoolWord(int poolId, SearchWord word) {}
+    private final Map<Integer, List<Member>> members = new HashMap<>();
+
+    private record PoolWord(int poolId, List<Integer> targets, SearchWord word) {}
 
     private record Result(IpAddress vip, ServiceStatus status, List<ServiceStatus> ports, Optional<Member> member) {}
 
-    private ServiceSearch(Model model, String text) {
-        this.model = model;
+    private ServiceSearch(ClusterState cluster, String text) {
+        this.cluster = cluster;
+        this.model = cluster.model();
         this.words = SearchWord.parse(text);
     }
 
@@ -77,11 +85,10 @@ public final class ServiceSearch {
             List<ServiceHealth> health,
             GetTrafficResponse traffic,
             SearchServicesRequest request) {
-        var search = new ServiceSearch(cluster.model(), request.getText());
+        var search = new ServiceSearch(cluster, request.getText());
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
         List<ServiceStatus> listeners = ServiceListing.statuses(cluster, health);
-        Collection<List<ServiceStatus>> all =
-                ServiceStatuses.byService(listeners).values();
+        Map<String, List<ServiceStatus>> all = ServiceStatuses.byService(listeners);
         Set<Integer> named = named(cluster.model(), request.getService()).stream()
                 .map(Listener::id)
                 .collect(Collectors.toSet());
@@ -103,26 +110,55 @@ public final class ServiceSearch {
                                         .toList())
                                 .stream())
                 .toList();
+        Function<ServiceStatus, ServiceState> stateOf =
+                request.getByWorstPort() ? ServiceStatuses::worstPortState : ServiceStatus::getState;
         List<Result> results = matching.stream()
                 .filter(result -> request.getState() == ServiceState.SERVICE_STATE_UNSPECIFIED
-                        || result.status().getState() == request.getState())
+                        || stateOf.apply(result.status()) == request.getState())
                 .toList();
         ResultOrder.Page<Result> page = ORDER.page(results, request.getPage());
         List<ServiceStatus> services =
-                all.stream().map(ServiceStatuses::combine).toList();
+                all.values().stream().map(ServiceStatuses::combine).toList();
         var response = SearchServicesResponse.newBuilder()
                 .setTotal(results.size())
                 .setOffset(page.offset())
-                .setMatching(count(matching.stream().map(Result::status).toList()))
-                .setAll(count(services))
+                .setMatching(
+                        count(matching.stream().map(Result::status).map(stateOf).toList()))
+                .setAll(count(services.stream().map(stateOf).toList()))
+                .setHeadline(ServiceDisplays.headline(services))
                 .addAllProblems(problems(services))
-                .addAllLabels(frequentLabels(all))
+                .addAllLabels(frequentLabels(all.values()))
                 .setTraffic(traffic.toBuilder().clearServices());
-        page.results()
-                .forEach(result -> response.addServices(
-                        toWire(result).addAllPorts(named.size() > 1 ? result.ports() : List.of())));
+        for (Result result : page.results()) {
+            List<ServiceStatus> service =
+                    Objects.requireNonNull(all.get(result.status().getService()));
+            ServiceMatch.Builder match = toWire(result, service);
+            if (named.size() > 1) {
+                result.ports().forEach(port -> match.addPorts(ServiceDisplays.of(List.of(port), service)));
+            }
+            response.addServices(match);
+        }
         new ServiceProblems(scope, health).addTo(response);
+        namePort(scope, all, response);
         return response;
+    }
+
+    /** The problems of a single port must not read like those of its whole service. */
+    private static void namePort(
+            Collection<List<ServiceStatus>> scope,
+            Map<String, List<ServiceStatus>> all,
+            SearchServicesResponse.Builder response) {
+        for (List<ServiceStatus> ports : scope) {
+            List<ServiceStatus> service =
+                    Objects.requireNonNull(all.get(ports.getFirst().getService()));
+            if (ports.size() < service.size()) {
+                String port = ServiceDisplays.of(ports, service).getDisplay().getPort();
+                response.getCausesBuilderList()
+                        .forEach(cause -> cause.getDisplayBuilder()
+                                .setText("port %s %s"
+                                        .formatted(port, cause.getDisplay().getText())));
+            }
+        }
     }
 
     /**
@@ -158,7 +194,7 @@ public final class ServiceSearch {
         for (SearchWord word : words) {
             if (!word.matches(ServiceStatuses.listeners(ports))) {
                 Optional<Member> member = ports.stream()
-                        .flatMap(port -> firstMember(listener(port).poolId(), word).stream())
+                        .flatMap(port -> firstMember(listener(port), word).stream())
                         .findFirst();
                 if (member.isEmpty()) {
                     return Optional.empty();
@@ -169,36 +205,39 @@ public final class ServiceSearch {
         return Optional.of(new Result(listener(ports.getFirst()).vip(), ServiceStatuses.combine(ports), ports, first));
     }
 
-    private Optional<Member> firstMember(int poolId, SearchWord word) {
+    private Optional<Member> firstMember(Listener listener, SearchWord word) {
+        // The listener itself matches its target as a number, so most words need only one scan per pool.
+        List<Integer> targets = word.text().contains(":") ? SearchWord.targets(listener.traffic()) : List.of();
         return firstMembers.computeIfAbsent(
-                new PoolWord(poolId, word),
-                _ -> model.presentMembersOf(poolId).stream()
-                        .filter(word::matches)
+                new PoolWord(listener.poolId(), targets, word),
+                key -> members.computeIfAbsent(key.poolId(), pool -> MemberSearch.withDeleted(cluster, pool)).stream()
+                        .filter(member -> word.matches(member, targets))
                         .findFirst());
     }
 
-    private static ServiceMatch.Builder toWire(Result result) {
+    private static ServiceMatch.Builder toWire(Result result, List<ServiceStatus> service) {
         var match = ServiceMatch.newBuilder()
-                .setStatus(result.status())
+                .setStatus(ServiceDisplays.of(result.ports(), service))
                 .setAddress(ServiceAddresses.of(ServiceStatuses.listeners(result.ports())));
+        if (result.ports().size() < service.size()) {
+            // A tenant must not see the handshakes of another's service.
+            match.setWholeService(ServiceDisplays.of(service.stream()
+                    .map(port -> port.toBuilder().clearHandshakes().build())
+                    .toList()));
+        }
         result.member()
                 .ifPresent(member -> match.setMatchingMember(member.name())
                         .setMatchingMemberAddress(member.key().toString()));
         return match;
     }
 
-    private static ServiceCounts count(List<ServiceStatus> services) {
+    private static ServiceCounts count(List<ServiceState> states) {
         return ServiceCounts.newBuilder()
-                .setServing(count(services, ServiceState.SERVICE_STATE_SERVING))
-                .setDegraded(count(services, ServiceState.SERVICE_STATE_DEGRADED))
-                .setDown(count(services, ServiceState.SERVICE_STATE_DOWN))
-                .setIdle(count(services, ServiceState.SERVICE_STATE_IDLE))
+                .setServing(Collections.frequency(states, ServiceState.SERVICE_STATE_SERVING))
+                .setDegraded(Collections.frequency(states, ServiceState.SERVICE_STATE_DEGRADED))
+                .setDown(Collections.frequency(states, ServiceState.SERVICE_STATE_DOWN))
+                .setIdle(Collections.frequency(states, ServiceState.SERVICE_STATE_IDLE))
                 .build();
-    }
-
-    private static int count(List<ServiceStatus> services, ServiceState state) {
-        return (int)
-                services.stream().filter(service -> service.getState() == state).count();
     }
 
     private static List<ServiceStatus> problems(List<ServiceStatus> services) {
