@@ -31,13 +31,20 @@ final class ApiBridge implements AutoCloseable {
             ApplyRequest.getDescriptor().getFile().findServiceByName("ControlService");
 
     private final ScriptedCluster cluster;
+    private final Runnable beforeCall;
     private final HttpEndpoint server;
 
     /** The exit status and the output of a command. */
     record Output(int status, String out, String err) {}
 
     ApiBridge(ScriptedCluster cluster) throws IOException {
+        this(cluster, () -> {});
+    }
+
+    /** @param beforeCall may advance the simulation, which otherwise stands still while a command waits */
+    ApiBridge(ScriptedCluster cluster, Runnable beforeCall) throws IOException {
         this.cluster = cluster;
+        this.beforeCall = beforeCall;
         var service = ServerServiceDefinition.builder(ControlServiceGrpc.getServiceDescriptor());
         ControlServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> add(service, method));
         var gateway = new JsonGateway(service.build(), new HostNames(new TreeSet<>(), HostNames.UnknownNames.REJECTED));
@@ -67,6 +74,7 @@ final class ApiBridge implements AutoCloseable {
                 .filter(one -> one.getInputType().equals(request.getDescriptorForType()))
                 .findFirst()
                 .orElseThrow();
+        beforeCall.run();
         NodeState state = cluster.leader().state();
         ApiEndpoint.Result result =
                 new ApiEndpoint(cluster.world, cluster.leader()).call(method, request, state, List.of());
