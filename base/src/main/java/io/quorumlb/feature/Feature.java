@@ -148,6 +148,10 @@ public enum Feature {
     BLOCKED_SHARES(7),
     /** The nodes' cluster ports are committed, and no listener or probe may reach them. */
     ADDRESS_CONFINEMENT(7),
+    /** A batch may override the disruption guards of its pools. */
+    BATCHED_OVERRIDES(7),
+    /** The revision in which a new node inherits gateways has a cause of its own, and is not a client's write. */
+    GATEWAY_REVISIONS(7),
     /** A pool may set the number of members that a handshake tries. The default applies at every level. */
     CONNECT_ATTEMPTS(7),
     /** A write may come from a caller with the deployer role. */

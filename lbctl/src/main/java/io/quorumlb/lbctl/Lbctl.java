@@ -2,6 +2,7 @@ package io.quorumlb.lbctl;
 
 import io.quorumlb.ca.CaException;
 import io.quorumlb.lbctl.object.ServiceArguments;
+import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -143,11 +145,19 @@ final class Lbctl {
         if (!(last.getCommand() instanceof SessionCommand command)) {
             throw new ParameterException(last, "missing command");
         }
-        if (command instanceof WriteCommand && last.getParseResult().matchedOptionValue(CommandTree.DRY_RUN, false)) {
+        var given = last.getParseResult();
+        boolean dryRun = given.matchedOptionValue(CommandTree.DRY_RUN, false);
+        if (command instanceof WriteCommand && dryRun) {
             session.startDryRun();
         }
+        if (given.<Object>matchedOptionValue("--wait", Optional.empty()) instanceof Optional<?> wait
+                && wait.filter(level -> level == WaitLevel.NONE || level == WaitLevel.COMMITTED)
+                        .isPresent()) {
+            session.acceptCommit();
+        }
+        Supplier<ExitCode> work = () -> ServiceArguments.run(command, given, session);
         try {
-            return ServiceArguments.run(command, last.getParseResult(), session).status();
+            return (dryRun ? session.preview(work, ExitCode.FAILURE) : work.get()).status();
         } catch (CommandFailure failure) {
             failure.lines().forEach(console::printMessage);
             return failure.code().status();

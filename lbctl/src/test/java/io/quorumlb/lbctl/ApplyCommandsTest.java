@@ -110,6 +110,7 @@ class ApplyCommandsTest {
         Files.writeString(Path.of(file), exported);
         node.answers("Apply", NOTHING);
         node.answers("Apply", response());
+        node.fails("Apply", Status.ABORTED);
         assertEquals(
                 "",
                 CommandResult.at(node, "diff -f " + file)
@@ -118,7 +119,27 @@ class ApplyCommandsTest {
         CommandResult.at(node, "diff -f " + file)
                 .endsWith(ExitCode.FAILURE)
                 .prints("was exported at revision 5 but the configuration is at 7, so 'lbctl apply' will reject it");
-        assertEquals(5, requested().getSite().getRevision());
+        assertEquals(5, requested().getOptions().getExpectedRevision());
+    }
+
+    @Test
+    void previewFailsIfTheCallerLacksTheRole() {
+        node.answers("Apply", NOTHING.toBuilder().addWarnings("preview-only: x").build());
+        CommandResult.at(node, "diff -f " + file).endsWith(ExitCode.SUCCESS);
+
+        node.reset()
+                .answers(
+                        "Apply",
+                        NOTHING.toBuilder().addWarnings("permission-denied: x").build());
+        CommandResult.at(node, "diff -f " + file).endsWith(ExitCode.UNKNOWN).prints("permission-denied: x");
+        CommandResult.at(node, "apply --dry-run -f " + file).endsWith(ExitCode.FAILURE);
+    }
+
+    @Test
+    void applyIsUnknownIfTheGuardsCannotBeChecked() {
+        node.answers("Apply", response()).fails("ListGuardHolds", Status.INTERNAL);
+        CommandResult.at(node, "apply -f " + file).endsWith(ExitCode.UNKNOWN).prints("could not check");
+        CommandResult.at(node, "apply --wait committed -f " + file).endsWith(ExitCode.SUCCESS);
     }
 
     @Test
@@ -152,7 +173,7 @@ class ApplyCommandsTest {
     void aDryRunShowsThePlan() {
         node.answers("Apply", response());
         CommandResult.at(node, "apply --dry-run -f " + file)
-                .endsWith(ExitCode.SUCCESS)
+                .endsWith(ExitCode.FAILURE)
                 .writes("""
                         create segment p2
                         set member web/be1: weight 1 -> 2
@@ -171,6 +192,7 @@ class ApplyCommandsTest {
 
     @Test
     void planShowsKeptAndDeletedPools() {
+        node.answers("ListServices", ListServicesResponse.getDefaultInstance());
         var plan = response().toBuilder().clearPools();
         plan.addPoolsBuilder()
                 .setPool("db")
@@ -201,7 +223,7 @@ class ApplyCommandsTest {
         CommandResult.at(node, "diff -f " + file).endsWith(ExitCode.FAILURE);
         assertTrue(requested().getDryRun() && !requested().getPrune());
         try (FakeNode other = new FakeNode()) {
-            other.answers("Apply", NOTHING);
+            other.answers("Apply", NOTHING).answers("ListServices", ListServicesResponse.getDefaultInstance());
             CommandResult.at(other, "diff --prune -f " + file)
                     .endsWith(ExitCode.SUCCESS)
                     .writes("no changes, revision 7\n");

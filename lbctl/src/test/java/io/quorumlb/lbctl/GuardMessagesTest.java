@@ -98,7 +98,7 @@ class GuardMessagesTest {
         assertEquals(1, count(ran.err() + ran.out(), "would move"), ran::toString);
         assertFalse(ran.err().contains("waiting for"), ran::toString);
         cluster.run("member set drained/b --weight 0")
-                .endsWith(ExitCode.SUCCESS)
+                .endsWith(ExitCode.FAILURE)
                 .prints("disruption guard");
     }
 

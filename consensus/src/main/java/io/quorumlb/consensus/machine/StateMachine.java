@@ -94,6 +94,7 @@ public final class StateMachine {
         Revision.Cause cause = switch (command) {
             case Command.AdvanceClock _ -> Revision.Cause.TIME;
             case Command.SyncDiscovered _ -> Revision.Cause.DNS;
+            case Command.SetNode _ when after.supports(Feature.GATEWAY_REVISIONS) -> Revision.Cause.GATEWAYS;
             case Command.CommitGeneration commit ->
                 commit.basis() == Command.CommitGeneration.Basis.UPGRADE
                         ? Revision.Cause.UPGRADE

@@ -123,7 +123,7 @@ public final class UndoPlanner {
 
     private String nothingToRevert() {
         return switch (revision.cause()) {
-            case WRITE ->
+            case WRITE, GATEWAYS ->
                 "it changed no object field; an action that affects only one generation, such as a guard override or"
                         + " a compaction, cannot be reverted";
             case DNS -> "members followed their pool's DNS name: change the records, or drain the members";

@@ -38,7 +38,9 @@ public record Revision(
         /** A pool's pending algorithm or slot count took effect. */
         UPGRADE,
         /** A pool's members followed its DNS name. */
-        DNS
+        DNS,
+        /** A new node took over the gateways of a removed one. */
+        GATEWAYS
     }
 
     /** Returns the change between two configurations. */

@@ -293,13 +293,15 @@ public final class EntryCodec {
         return Batch.newBuilder()
                 .addAllEntries(batch.parts().stream().map(EntryCodec::toWire).toList())
                 .addAllTimers(batch.timers().stream().map(EntryCodec::toWire).toList())
+                .addAllOverriddenPools(batch.overriddenPools())
                 .build();
     }
 
     private static Command.Batch fromWire(Batch message) {
         return new Command.Batch(
                 parts(message.getEntriesList(), Command.Edit.class, "batch.entries: %s is not a configuration edit"),
-                parts(message.getTimersList(), Command.Timed.class, "batch.timers: %s is not a timer command"));
+                parts(message.getTimersList(), Command.Timed.class, "batch.timers: %s is not a timer command"),
+                message.getOverriddenPoolsList());
     }
 
     private static <T extends Command> List<T> parts(List<LogEntry> entries, Class<T> type, String error) {

@@ -58,7 +58,8 @@ final class RevisionsView {
         }
         return switch (revision.getCause()) {
             case REVISION_CAUSE_DNS -> "DNS";
-            case REVISION_CAUSE_TIME, REVISION_CAUSE_TRIAL, REVISION_CAUSE_UPGRADE -> "the cluster";
+            case REVISION_CAUSE_TIME, REVISION_CAUSE_TRIAL, REVISION_CAUSE_UPGRADE, REVISION_CAUSE_GATEWAYS ->
+                "the cluster";
             case REVISION_CAUSE_WRITE, REVISION_CAUSE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };
     }

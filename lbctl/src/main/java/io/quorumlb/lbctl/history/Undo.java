@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.history;
 
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.MemberPath;
+import io.quorumlb.lbctl.option.OverrideGuardOption;
 import io.quorumlb.lbctl.option.RevisionConverter;
 import io.quorumlb.lbctl.option.TakeOverOption;
 import io.quorumlb.lbctl.option.WaitLevel;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = {
             "Revert one configuration change. Works for any revision, including a deletion or a whole 'apply', and leaves other changes in place.",
-            "Rejected if a later revision changed the same fields. Without REVISION, lists the latest revisions and changes nothing."
+            "No guard holds a return to a table that has served. Rejected if a later revision changed the same fields. Without REVISION, lists the latest revisions and changes nothing."
         },
         footer = {"# Preview the revert of revision 42", "lbctl undo 42 --dry-run", "# Revert it", "lbctl undo 42"})
 public final class Undo implements SessionCommand {
@@ -49,7 +50,8 @@ public final class Undo implements SessionCommand {
 
     @Option(
             names = "--dry-run",
-            description = "Show the effect and any conflicts without changing anything. Exits with 1 on a conflict.")
+            description =
+                    "Show the effect and any conflicts without changing anything. Exits with 1 on a conflict or a hold.")
     private boolean dryRun;
 
     @Mixin
@@ -57,6 +59,9 @@ public final class Undo implements SessionCommand {
 
     @Mixin
     private final TakeOverOption takeOver = new TakeOverOption();
+
+    @Mixin
+    private final OverrideGuardOption override = new OverrideGuardOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -67,6 +72,7 @@ public final class Undo implements SessionCommand {
         var request = UndoRequest.newBuilder()
                 .setRevision(revision.get())
                 .setDryRun(dryRun)
+                .setOverrideGuard(override.isSet())
                 .build();
         if (dryRun) {
             UndoResponse planned = session.show(stub -> stub.undo(request), Undo::showPlan);
@@ -74,15 +80,13 @@ public final class Undo implements SessionCommand {
         }
         WaitLevel level = wait.level(WaitLevel.COMMITTED);
         ExitCode exitCode = switch (level) {
-            case NONE, COMMITTED -> {
+            case NONE, COMMITTED ->
                 session.checked()
                         .writeAndCheckGuards(
                                 stub -> stub.undo(request),
-                                response -> ApplyView.affectedPools(response.getChangesList()),
+                                response -> scope(session, response, level).pools(),
                                 UndoResponse::getRevision,
                                 this::showResult);
-                yield ExitCode.SUCCESS;
-            }
             case INSTALLED, SERVING, GONE ->
                 session.checked()
                         .writeAndVerifyAll(

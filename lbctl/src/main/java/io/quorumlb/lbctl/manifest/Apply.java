@@ -2,6 +2,7 @@ package io.quorumlb.lbctl.manifest;
 
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.MemberPath;
+import io.quorumlb.lbctl.option.OverrideGuardOption;
 import io.quorumlb.lbctl.option.RevisionConverter;
 import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.option.TakeOverOption;
@@ -49,7 +50,8 @@ public final class Apply implements SessionCommand {
 
     @Option(
             names = "--dry-run",
-            description = "Show the changes without applying them. Exits with 0 even if there are changes.")
+            description =
+                    "Show the changes without applying them. Exits with 1 only if the change would be held or rejected.")
     private boolean dryRun;
 
     @Mixin
@@ -80,6 +82,9 @@ public final class Apply implements SessionCommand {
     @Mixin
     private final TakeOverOption takeOver = new TakeOverOption();
 
+    @Mixin
+    private final OverrideGuardOption override = new OverrideGuardOption();
+
     @Override
     public ExitCode run(Session session) {
         session.takeOver(takeOver.addresses());
@@ -87,6 +92,7 @@ public final class Apply implements SessionCommand {
         expectedRevision.ifPresent(options::setExpectedRevision);
         var request = (prune ? file.readToPrune(session, emptyAllowed) : file.read(session))
                 .setDryRun(dryRun)
+                .setOverrideGuard(override.isSet())
                 .setLabelSelector(selection.selector())
                 .setOptions(options)
                 .build();
@@ -110,27 +116,23 @@ public final class Apply implements SessionCommand {
     private ExitCode apply(Session session, ApplyRequest request) {
         if (dryRun) {
             var planned = session.show(stub -> stub.apply(request), ApplyView.PLANNED);
-            if (expectedRevision.isEmpty()) {
-                file.warnIfOlder(request.getSite(), planned, session);
-            }
-            return ExitCode.SUCCESS;
+            checkPrune(session, request);
+            return expectedRevision.isEmpty() && file.warnIfOlder(request.getSite(), planned, session)
+                    ? ExitCode.FAILURE
+                    : ExitCode.SUCCESS;
         }
-        if (prune && !outageAllowed && !emptyAllowed) {
-            PruneGuard.check(session, request.getSite(), selection.selector());
-        }
+        checkPrune(session, request);
         WaitLevel requested =
                 wait.level(request.getExactServicesCount() > 0 ? WaitLevel.INSTALLED : WaitLevel.COMMITTED);
         ExitCode exitCode = switch (requested) {
-            case NONE, COMMITTED -> {
-                boolean held = session.checked()
+            case NONE, COMMITTED ->
+                session.checked()
                         .writeAndCheckGuards(
                                 stub -> stub.apply(request),
                                 response -> affectedPools(response, request.getSite()),
                                 ApplyResponse::getRevision,
                                 file.resultView(request.getSite()));
-                // An explicit --wait committed requires only the commit.
-                yield held && !wait.isSpecified() ? ExitCode.FAILURE : ExitCode.SUCCESS;
-            }
+
             case INSTALLED, SERVING, GONE ->
                 session.checked()
                         .writeAndVerifyAll(
@@ -148,6 +150,12 @@ public final class Apply implements SessionCommand {
                                         requested == WaitLevel.SERVING ? enabledMembers(request.getSite()) : Set.of()));
         };
         return exitCode;
+    }
+
+    private void checkPrune(Session session, ApplyRequest request) {
+        if (prune && !outageAllowed && !emptyAllowed) {
+            PruneGuard.check(session, request.getSite(), selection.selector());
+        }
     }
 
     /**

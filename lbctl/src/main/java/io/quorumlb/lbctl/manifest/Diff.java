@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.manifest;
 
+import io.quorumlb.lbctl.option.OverrideGuardOption;
 import io.quorumlb.lbctl.option.RevisionConverter;
 import io.quorumlb.lbctl.option.SelectorOption;
 import io.quorumlb.lbctl.option.TakeOverOption;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Option;
 /** Compares the configuration with a manifest or an earlier revision. */
 @Command(
         description = {
-            "Show the changes that 'lbctl apply' would make. Exits with 1 if there are changes, and with 2 if the manifest is rejected.",
+            "Show the changes that 'lbctl apply' would make. Exits with 1 if there are changes or a guard holds the manifest, and with 2 if it would be rejected.",
             "With --revision, shows the changes since that revision."
         },
         footer = {
@@ -48,8 +49,16 @@ public final class Diff implements SessionCommand {
     @Option(names = "--allow-empty", description = "With --prune, allow an empty manifest, which deletes everything.")
     private boolean emptyAllowed;
 
+    @Option(
+            names = "--allow-outage",
+            description = "With --prune, allow deleting more than half of the serving listeners.")
+    private boolean outageAllowed;
+
     @Mixin
     private final TakeOverOption takeOver = new TakeOverOption();
+
+    @Mixin
+    private final OverrideGuardOption override = new OverrideGuardOption();
 
     @Override
     public ExitCode run(Session session) {
@@ -57,7 +66,7 @@ public final class Diff implements SessionCommand {
         if (revision != 0 && file.isSpecified()) {
             throw new CommandFailure(ExitCode.USAGE, "--file and --revision are mutually exclusive");
         }
-        return revision == 0 ? diffManifest(session) : diffRevision(session);
+        return revision == 0 ? session.preview(() -> diffManifest(session), ExitCode.UNKNOWN) : diffRevision(session);
     }
 
     private ExitCode diffRevision(Session session) {
@@ -79,6 +88,7 @@ public final class Diff implements SessionCommand {
     private ExitCode diffManifest(Session session) {
         var request = (prune ? file.readToPrune(session, emptyAllowed) : file.read(session))
                 .setDryRun(true)
+                .setOverrideGuard(override.isSet())
                 .setLabelSelector(selection.selector())
                 .build();
         session.allowLongerRequests(ManifestOption.extraTime(request.getSite()));
@@ -88,7 +98,14 @@ public final class Diff implements SessionCommand {
         } catch (CommandFailure e) {
             throw file.withLines(e);
         }
-        file.warnIfOlder(request.getSite(), response, session);
+        if (prune && !outageAllowed && !emptyAllowed) {
+            try {
+                PruneGuard.check(session, request.getSite(), selection.selector());
+            } catch (CommandFailure e) {
+                throw e.withCode(ExitCode.UNKNOWN);
+            }
+        }
+        boolean _ = file.warnIfOlder(request.getSite(), response, session);
         return response.getChangesCount() == 0 ? ExitCode.SUCCESS : ExitCode.FAILURE;
     }
 }

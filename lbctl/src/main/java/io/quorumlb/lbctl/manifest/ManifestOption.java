@@ -18,6 +18,7 @@ import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.WriteOptions;
 import io.quorumlb.service.ServiceObjects;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -175,13 +176,33 @@ final class ManifestOption {
         return request.setPrune(true);
     }
 
-    /** Warns that apply will fail because the configuration has changed since the export. */
-    void warnIfOlder(Site site, ApplyResponse planned, Session session) {
+    /** Warns and returns true if apply will fail because the configuration has changed since the export. */
+    boolean warnIfOlder(Site site, ApplyResponse planned, Session session) {
         long exportedRevision = site.getRevision();
-        if (exportedRevision != 0 && planned.getChangesCount() > 0 && exportedRevision != planned.getRevision()) {
+        boolean older = exportedRevision != 0
+                && planned.getChangesCount() > 0
+                && exportedRevision != planned.getRevision()
+                && hasChangedSince(exportedRevision, session);
+        if (older) {
             session.report(
                     "%s was exported at revision %d but the configuration is at %d, so 'lbctl apply' will reject it; export again, or accept all changes above with --expected-revision %d"
                             .formatted(name(), exportedRevision, planned.getRevision(), planned.getRevision()));
+        }
+        return older;
+    }
+
+    /** Only a node can tell whether the later revisions count. */
+    private static boolean hasChangedSince(long revision, Session session) {
+        var nothing = ApplyRequest.newBuilder()
+                .setSite(Site.getDefaultInstance())
+                .setDryRun(true)
+                .setOptions(WriteOptions.newBuilder().setExpectedRevision(revision))
+                .build();
+        try {
+            var _ = session.queryQuietly(stub -> stub.apply(nothing));
+            return false;
+        } catch (CommandFailure _) {
+            return true;
         }
     }
 

@@ -13,6 +13,7 @@ import io.quorumlb.proto.v1.ControlServiceGrpc.ControlServiceBlockingStub;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,7 +71,7 @@ public final class MemberSet implements WriteCommand {
                 .setPool(path.pool())
                 .setName(path.member())
                 .build();
-        return session.change(stub -> stub.listMembers(request), current -> {
+        return session.change(List.of(path.pool()), stub -> stub.listMembers(request), current -> {
             Member before = ObjectUpdate.only(current.getMembersList()).getMember();
             return stub -> write(stub, new ObjectUpdate<>(before, update(before), current.getRevision()));
         });

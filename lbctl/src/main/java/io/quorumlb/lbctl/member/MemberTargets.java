@@ -92,13 +92,12 @@ final class MemberTargets {
                 .build();
         WaitLevel level = request.hasDrain() && wait.untilGone() ? WaitLevel.GONE : wait.level(WaitLevel.INSTALLED);
         if (level == WaitLevel.NONE || level == WaitLevel.COMMITTED) {
-            session.checked()
+            return session.checked()
                     .writeAndCheckGuards(
                             stub -> stub.changeMembers(request),
                             MemberTargets::pools,
                             ChangeMembersResponse::getRevision,
                             ApplyView.DONE.converting());
-            return ExitCode.SUCCESS;
         }
         if (level == WaitLevel.GONE) {
             session.waits().requireTimeForDrain();

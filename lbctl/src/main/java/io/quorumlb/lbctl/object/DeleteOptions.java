@@ -37,13 +37,12 @@ public final class DeleteOptions {
         }
         var request =
                 DeleteCascadeRequest.newBuilder().setKind(kind).setName(name).build();
-        session.checked()
+        return session.checked()
                 .writeAndCheckGuards(
                         stub -> stub.deleteCascade(request),
                         response -> ApplyView.affectedPools(response.getChangesList()),
                         DeleteCascadeResponse::getRevision,
                         ApplyView.DONE.converting());
-        return ExitCode.SUCCESS;
     }
 
     private static ExitCode withCascadeHint(Supplier<ExitCode> alone) {

@@ -25,11 +25,6 @@ public abstract sealed class WaitOption permits InstallWaitOption, DrainWaitOpti
         return requested().orElse(defaultLevel);
     }
 
-    /** Returns true if the user specified a level. */
-    public boolean isSpecified() {
-        return requested().isPresent();
-    }
-
     /** Returns true if the command must wait until the drained member receives no more traffic. */
     public boolean untilGone() {
         return requested().equals(Optional.of(WaitLevel.GONE));

@@ -64,14 +64,14 @@ public enum ApplyView implements View<ApplyResponse> {
         if (changes == 0) {
             page.line(
                     new Cell("no changes, revision " + Long.toUnsignedString(response.getRevision()), Cell.Tone.GOOD));
-            return;
+        } else {
+            page.line(
+                    switch (this) {
+                        case DONE -> "%s, revision %d".formatted(count(changes), response.getRevision());
+                        case PLANNED ->
+                            "%s would be applied to revision %d".formatted(count(changes), response.getRevision());
+                    });
         }
-        page.line(
-                switch (this) {
-                    case DONE -> "%s, revision %d".formatted(count(changes), response.getRevision());
-                    case PLANNED ->
-                        "%s would be applied to revision %d".formatted(count(changes), response.getRevision());
-                });
         response.getPoolsList().forEach(pool -> show(pool, page));
     }
 

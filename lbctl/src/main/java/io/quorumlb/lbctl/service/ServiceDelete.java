@@ -12,6 +12,7 @@ import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.DeleteCascadeRequest;
 import io.quorumlb.proto.v1.DeleteListenerRequest;
+import io.quorumlb.proto.v1.DryRunRequest;
 import io.quorumlb.proto.v1.ExportRequest;
 import io.quorumlb.proto.v1.ExportResponse;
 import io.quorumlb.proto.v1.Listener;
@@ -84,6 +85,10 @@ public final class ServiceDelete implements SessionCommand {
             if (!dryRun) {
                 response.setRevision(session.writeSilently(stub -> stub.deleteListener(request))
                         .getRevision());
+            } else {
+                var check =
+                        DryRunRequest.newBuilder().setDeleteListener(request).build();
+                var _ = session.query(stub -> stub.dryRun(check));
             }
             response.addChanges(ObjectChange.newBuilder()
                     .setKind(ObjectKind.OBJECT_KIND_LISTENER)

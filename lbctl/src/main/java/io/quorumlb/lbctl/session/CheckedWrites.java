@@ -16,6 +16,7 @@ import io.quorumlb.proto.v1.ObjectKind;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** Writes that go on to check their effect: they report blocking guards, and can wait for the nodes' verification. */
@@ -38,17 +39,20 @@ public final class CheckedWrites {
      * Sends a write request, prints the response and reports the guards that block changes in the affected pools.
      *
      * @param pools returns the names of the affected pools
-     * @return true if a guard prevents the configuration of one of those pools from taking effect
+     * @return failure if a guard prevents the configuration of one of those pools from taking effect
      */
-    public <R extends Message> boolean writeAndCheckGuards(
+    public <R extends Message> ExitCode writeAndCheckGuards(
             Function<ControlServiceBlockingStub, R> call,
             Function<R, ? extends Collection<String>> pools,
             Function<R, Long> revision,
             View<? super R> view) {
         try (ClusterClient client = clients.connect()) {
             R response = client.write(call);
-            options.printer(console).print(response, view);
-            return guards.check(client, pools.apply(response), revision.apply(response));
+            return guards.report(
+                    client,
+                    pools.apply(response),
+                    revision.apply(response),
+                    holds -> options.printer(console).print(response, view, holds));
         }
     }
 
@@ -81,10 +85,7 @@ public final class CheckedWrites {
             View<? super R> view) {
         return switch (level) {
             case INSTALLED, SERVING, GONE -> writeAndVerify(call, pool, revision, done);
-            case NONE, COMMITTED -> {
-                writeAndCheckGuards(call, _ -> List.of(pool), revision, view);
-                yield ExitCode.SUCCESS;
-            }
+            case NONE, COMMITTED -> writeAndCheckGuards(call, _ -> List.of(pool), revision, view);
         };
     }
 
@@ -138,12 +139,18 @@ public final class CheckedWrites {
             Function<R, WaitScope> scopes) {
         try (ClusterClient client = clients.connect()) {
             R response = client.write(call);
-            options.printer(console).print(response, view);
-            guards.check(client, pools.apply(response), revision.apply(response));
             WaitScope scope = scopes.apply(response);
+            SortedSet<String> awaited = new TreeSet<>(pools.apply(response));
+            awaited.addAll(scope.pools());
+            // The waits decide the exit code.
+            var _ = guards.report(
+                    client,
+                    awaited,
+                    revision.apply(response),
+                    holds -> options.printer(console).print(response, view, holds));
             List<String> replacing = scope.replacing();
             if (!replacing.isEmpty() && waits.awaitReplaced(replacing, revision.apply(response)) != ExitCode.SUCCESS) {
-                guards.check(client, replacing, revision.apply(response));
+                var _ = guards.check(client, replacing, revision.apply(response));
                 return ExitCode.FAILURE;
             }
             TimeBudget budget = waits.budget();

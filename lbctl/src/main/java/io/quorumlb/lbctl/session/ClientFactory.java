@@ -1,15 +1,19 @@
 package io.quorumlb.lbctl.session;
 
+import io.grpc.ClientInterceptor;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.run.TimeBudget;
+import io.quorumlb.proto.v1.GuardHold;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +26,7 @@ final class ClientFactory {
     private Duration extraTime = Duration.ZERO;
     private List<String> takeOver = List.of();
     private boolean dryRun;
+    private Optional<Forecast> forecast = Optional.empty();
     private volatile String lastRequestId = "";
 
     ClientFactory(GlobalOptions options, Console console) {
@@ -46,6 +51,17 @@ final class ClientFactory {
         dryRun = true;
     }
 
+    /** Starts to record what the command's dry runs predict. */
+    Forecast startForecast() {
+        forecast = Optional.of(new Forecast());
+        return forecast.get();
+    }
+
+    /** Returns the holds that a preview has predicted. */
+    List<GuardHold> predictedHolds() {
+        return forecast.map(Forecast::holds).orElse(List.of());
+    }
+
     boolean isDryRun() {
         return dryRun;
     }
@@ -64,13 +80,13 @@ final class ClientFactory {
         if (options.interval().isPresent()) {
             throw new CommandFailure(ExitCode.USAGE, "--watch applies only to read-only commands: remove it");
         }
-        var writes = new WriteOptionsInterceptor(this::complete);
-        return new ClusterClient(
-                options,
-                budget,
-                console,
-                dryRun ? List.of(new DryRunInterceptor(), writes) : List.of(writes),
-                failedEndpoints);
+        List<ClientInterceptor> interceptors = new ArrayList<>();
+        forecast.ifPresent(interceptors::add);
+        if (dryRun) {
+            interceptors.add(new DryRunInterceptor());
+        }
+        interceptors.add(new WriteOptionsInterceptor(this::complete));
+        return new ClusterClient(options, budget, console, interceptors, failedEndpoints);
     }
 
     /** Opens a client for reads that prints no messages. */

@@ -3,6 +3,7 @@ package io.quorumlb.lbctl.session;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.Console;
+import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.Guard;
 import io.quorumlb.proto.v1.GuardHold;
 import io.quorumlb.proto.v1.ListGuardHoldsRequest;
@@ -10,7 +11,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Reports the guards that block changes in the pools affected by a write, each at most once per command. */
 final class GuardReport {
@@ -19,37 +22,66 @@ final class GuardReport {
 
     private final Console console;
     private final Set<String> reported = new HashSet<>();
+    private boolean commitSuffices;
 
     GuardReport(Console console) {
         this.console = console;
     }
 
+    /** Lets the command succeed although a guard holds its change, because the user has asked only for the commit. */
+    void acceptCommit() {
+        commitSuffices = true;
+    }
+
+    /** Returns the exit code of a write with these holds. */
+    ExitCode exitCode(List<GuardHold> holds) {
+        return blocksConfiguration(holds) && !commitSuffices ? ExitCode.FAILURE : ExitCode.SUCCESS;
+    }
+
     /**
-     * Prints the holds not yet reported. Returns true if a guard blocks the configuration of one of the pools. The
-     * write is already committed, so a failed check does not fail the command.
+     * Prints a write's response and the holds in its pools, and returns the exit code.
+     *
+     * @param response prints the response with the holds
      */
-    boolean check(ClusterClient client, Collection<String> pools, long revision) {
+    ExitCode report(ClusterClient client, Collection<String> pools, long revision, Consumer<List<GuardHold>> response) {
+        Optional<List<GuardHold>> holds = find(client, pools, revision);
+        response.accept(holds.orElse(List.of()));
+        print(holds);
+        return holds.map(this::exitCode).orElse(commitSuffices ? ExitCode.SUCCESS : ExitCode.UNKNOWN);
+    }
+
+    /** Prints the holds not yet reported, and returns all holds. A wait follows, so a failed check fails nothing. */
+    List<GuardHold> check(ClusterClient client, Collection<String> pools, long revision) {
+        Optional<List<GuardHold>> holds = find(client, pools, revision);
+        print(holds);
+        return holds.orElse(List.of());
+    }
+
+    /** Returns the holds, or empty if no node reports them. */
+    private static Optional<List<GuardHold>> find(ClusterClient client, Collection<String> pools, long revision) {
         if (pools.isEmpty()) {
-            return false;
+            return Optional.of(List.of());
         }
         var request = ListGuardHoldsRequest.newBuilder()
                 .addAllPools(pools)
                 .setRevision(revision)
                 .build();
-        List<GuardHold> holds;
         try {
-            holds = client.readEach(NODE_TIMEOUT, stub -> stub.listGuardHolds(request))
-                    .getHoldsList();
+            return Optional.of(client.readEach(NODE_TIMEOUT, stub -> stub.listGuardHolds(request))
+                    .getHoldsList());
         } catch (CommandFailure e) {
-            if (!e.isUnimplemented() && reported.add("")) {
-                console.printMessage("could not check whether a guard blocks the change: see 'lbctl status'");
-            }
-            return false;
+            return e.isUnimplemented() ? Optional.of(List.of()) : Optional.empty();
         }
-        holds.stream()
+    }
+
+    private void print(Optional<List<GuardHold>> holds) {
+        if (holds.isEmpty() && reported.add("")) {
+            console.printMessage(
+                    "committed, but could not check whether a guard blocks the change: see 'lbctl status'");
+        }
+        holds.orElse(List.of()).stream()
                 .filter(hold -> reported.add(hold.getPool() + " " + hold.getGuardValue()))
                 .forEach(this::print);
-        return blocksConfiguration(holds);
     }
 
     static boolean blocksConfiguration(List<GuardHold> holds) {

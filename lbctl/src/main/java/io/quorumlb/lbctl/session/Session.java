@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** One invocation of a command: its options, its cluster connection and its console. */
 public final class Session {
@@ -68,6 +70,27 @@ public final class Session {
             print(completed.response(), new DryRunView());
             return ExitCode.SUCCESS;
         }
+    }
+
+    /**
+     * Runs a preview. It fails if a guard would hold the write.
+     *
+     * @param denied the exit code if the caller lacks the role for the write
+     */
+    public ExitCode preview(Supplier<ExitCode> command, ExitCode denied) {
+        Forecast forecast = clients.startForecast();
+        ExitCode ended = command.get();
+        if (forecast.isDenied()) {
+            return denied;
+        }
+        // An earlier hold does not fail a command such as 'pool set'.
+        boolean unaffected = isDryRun() && forecast.leavesMembers();
+        return ended == ExitCode.SUCCESS && !unaffected ? guards.exitCode(forecast.holds()) : ended;
+    }
+
+    /** Lets the command succeed once its write is committed, even if a guard holds the change. */
+    public void acceptCommit() {
+        guards.acceptCommit();
     }
 
     /** Turns the command's next write into a dry run that ends the command. */
@@ -151,11 +174,23 @@ public final class Session {
     public <R extends Message> ExitCode change(
             Function<ControlServiceBlockingStub, R> read,
             Function<R, Function<ControlServiceBlockingStub, ApplyResponse>> write) {
+        return change(List.of(), read, write);
+    }
+
+    /** Like the method above, and reports the holds of these pools even if the write changes nothing. */
+    public <R extends Message> ExitCode change(
+            List<String> pools,
+            Function<ControlServiceBlockingStub, R> read,
+            Function<R, Function<ControlServiceBlockingStub, ApplyResponse>> write) {
         try (ClusterClient client = clients.connect()) {
             ApplyResponse response = ConflictRetry.run(() -> client.write(write.apply(client.read(read))));
-            print(response, ApplyView.DONE);
-            guards.check(client, ApplyView.affectedPools(response.getChangesList()), response.getRevision());
-            return ExitCode.SUCCESS;
+            SortedSet<String> affected = ApplyView.affectedPools(response.getChangesList());
+            affected.addAll(pools);
+            return guards.report(
+                    client,
+                    affected,
+                    response.getRevision(),
+                    holds -> options.printer(console).print(response, ApplyView.DONE, holds));
         }
     }
 
@@ -183,7 +218,7 @@ public final class Session {
 
     /** Prints a locally computed response without contacting the cluster. */
     public <R extends Message> void print(R response, View<? super R> view) {
-        options.printer(console).print(response, view);
+        options.printer(console).print(response, view, clients.predictedHolds());
     }
 
     /** Returns the connection settings given as options. */

@@ -24,6 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The waits of a command for a state of the cluster. Each lasts for {@code --timeout}, or else for a default. */
 public final class Waits {
@@ -121,23 +122,30 @@ public final class Waits {
     private ExitCode awaitInstalled(
             ClusterClient client, TimeBudget budget, InstallTarget target, Predicate<WaitForGenerationResponse> shown) {
         var wait = new InstallWait(client, budget, console);
-        BooleanSupplier held =
-                () -> target.generation() == 0 && guards.check(client, List.of(target.pool()), target.revision());
+        Supplier<List<GuardHold>> holds = () ->
+                target.generation() == 0 ? guards.check(client, List.of(target.pool()), target.revision()) : List.of();
+        BooleanSupplier held = () -> GuardReport.blocksConfiguration(holds.get());
         // Only an operator ends a hold, so waiting for that takes an explicit --timeout.
-        boolean heldAtStart = held.getAsBoolean();
+        List<GuardHold> atStart = holds.get();
+        boolean heldAtStart = GuardReport.blocksConfiguration(atStart);
         if (heldAtStart && options.hasTimeout()) {
             console.printMessage("waiting for an override until --timeout");
         }
         var verification = heldAtStart && !options.hasTimeout() ? wait.peek(target) : wait.await(target, held);
-        if (!verification.getProven() && held.getAsBoolean()) {
+        // The pool's own table is verified even if a linked pool is held.
+        List<GuardHold> atEnd = verification.getProven() && !heldAtStart ? atStart : holds.get();
+        if (GuardReport.blocksConfiguration(atEnd)) {
             options.printer(console)
                     .print(
                             verification,
                             (_, page) -> page.line(
                                     new Cell("NOT VERIFIED", Cell.Tone.BAD),
-                                    Cell.of(": pool %s, a guard blocks the change".formatted(target.pool()))));
-        } else if (shown.test(verification)) {
-            options.printer(console).print(verification, new VerificationView(target));
+                                    Cell.of(": pool %s, a guard blocks the change".formatted(target.pool()))),
+                            atEnd);
+            return ExitCode.FAILURE;
+        }
+        if (shown.test(verification)) {
+            options.printer(console).print(verification, new VerificationView(target), atEnd);
         }
         return VerificationView.exitCode(verification);
     }

@@ -75,14 +75,22 @@ public sealed interface Command {
      * @param parts at most {@value #PARTS_MAX}; a larger batch is rejected
      * @param timers applied after the edits, to members that existed before; at most one per member. Needs feature
      *     level 2 unless empty
+     * @param overriddenPools the pools in which the edits and the next generation may bypass the disruption guard. Needs
+     *     feature level 7 unless empty
      */
-    record Batch(List<Edit> parts, List<Timed> timers) implements Command {
+    record Batch(List<Edit> parts, List<Timed> timers, List<String> overriddenPools) implements Command {
         /** The maximum number of edits in a batch. */
         public static final int PARTS_MAX = 20_000;
 
         public Batch {
             parts = List.copyOf(parts);
             timers = List.copyOf(timers);
+            overriddenPools = List.copyOf(overriddenPools);
+        }
+
+        /** Creates a batch that overrides no guard. */
+        public Batch(List<Edit> parts, List<Timed> timers) {
+            this(parts, timers, List.of());
         }
 
         /** Creates a batch without timer commands. */

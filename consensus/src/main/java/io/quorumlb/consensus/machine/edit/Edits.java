@@ -12,8 +12,13 @@ import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ApplyResults;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ConfigObject;
+import io.quorumlb.consensus.model.Guard;
+import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.Pool;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -54,7 +59,17 @@ public final class Edits {
                 return new ApplyResult(state, subject.qualify(rejection));
             }
         }
+        batch.overriddenPools()
+                .forEach(name -> transaction.pool(name).ifPresent(pool -> overrideDisruptionGuard(transaction, pool)));
         return commit(transaction, 0, error -> error.subject().qualify(error.rejection()));
+    }
+
+    /** Keeps the overrides of other guards that the next generation has already. */
+    private static void overrideDisruptionGuard(ConfigTransaction transaction, Pool pool) {
+        SortedSet<Guard> guards = new TreeSet<>(transaction.before().overriddenGuards(pool));
+        guards.add(Guard.DISRUPTION);
+        transaction.put(pool.withOverride(
+                Optional.of(new GuardOverride(guards, transaction.before().generationNumber(pool.id())))));
     }
 
     private static Optional<Rejected> checkSize(Command.Batch batch) {

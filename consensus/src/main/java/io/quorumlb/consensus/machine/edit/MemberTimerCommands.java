@@ -91,7 +91,8 @@ public final class MemberTimerCommands {
                 }
             }
         }
-        ApplyResult edited = Edits.apply(state, new Command.Batch(edits), checkpoint);
+        ApplyResult edited =
+                Edits.apply(state, new Command.Batch(edits, List.of(), batch.overriddenPools()), checkpoint);
         return withTimers(state, edited, List.copyOf(steps.values()), 0);
     }
 

@@ -21,6 +21,7 @@ import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.consensus.revision.Revision;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Forwarding;
@@ -155,5 +156,9 @@ class OwnedVipRulesTest {
                 net.model().segment("lan").orElseThrow().networks().getFirst();
         assertEquals(List.of(ip("192.0.2.251"), ip("192.0.2.241")), network.sourcesOf(new NodeId("n3")));
         assertEquals(V4.router(), network.router());
+        assertEquals(
+                Revision.Cause.GATEWAYS,
+                net.state.revisions().retained().getLast().cause());
+        assertEquals(net.state, SnapshotCodec.fromWire(SnapshotCodec.toWire(net.state)));
     }
 }

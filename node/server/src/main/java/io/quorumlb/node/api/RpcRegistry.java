@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.access.RolePermits;
+import io.quorumlb.node.access.RoleWarnings;
 import io.quorumlb.node.api.call.LinearizableReadHandler;
 import io.quorumlb.node.api.call.MethodRegistry;
 import io.quorumlb.node.api.call.ReadConsistency;
@@ -21,6 +22,7 @@ import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.state.StateWatch;
 import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.DryRunResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -98,8 +100,14 @@ final class RpcRegistry {
         calls.unary(method, request -> {
             if (writeMethod.isDryRun(request)) {
                 reads.awaitCurrent();
+                WritePlan plan = writes.dryRun(writeMethod, request, planner).plan();
+                // A viewer's check for drift stays silent.
+                boolean silent = RoleWarnings.isViewer() && !writeMethod.listsChanges(plan);
                 return writeMethod.dryRunResponse(
-                        writes.dryRun(writeMethod, request, planner).plan());
+                        plan,
+                        silent
+                                ? List.of()
+                                : RoleWarnings.find(method, request).stream().toList());
             }
             return writes.execute(writeMethod, request, (sameRequest, origin) -> {
                 reads.awaitCurrent();

@@ -1,6 +1,6 @@
 import { call } from './api.js';
 import { element, h, render, setVisible } from './dom.js';
-import { describe, isWritten } from './event-text.js';
+import { describe } from './event-text.js';
 import { formatTime } from './format.js';
 
 /** The committed changes of the cluster, a service or a node: time, author, summary and reason. */
@@ -50,7 +50,7 @@ export class Changes {
       latest = Math.min(latest, Number(write?.timeMillis ?? 0) || millis || Number(appliedMillis));
       return h('li', { key: change.index },
         h('time', { datetime: new Date(latest).toISOString() }, formatTime(latest)),
-        h('span', { class: 'muted' }, author(change.events, write)),
+        h('span', { class: 'muted' }, author(write)),
         h('span', { class: 'summary' }, write ? `${summary} (${write.method})` : summary, reason && h('span', { class: 'muted' }, ` · ${reason}`)));
     });
     render('changes', rows.length > 0 ? rows : h('li', { class: 'muted empty' }, 'The node has no recent changes to show.'));
@@ -60,12 +60,7 @@ export class Changes {
   }
 }
 
-/**
- * @param {Api.Event[]} events
- * @param {Api.AuditRecord | undefined} record
- */
-function author(events, record) {
-  if (record) return record.caller || `anonymous at ${record.address}`;
-  // Timer events have no author.
-  return isWritten(events) && !events.some((event) => event.timers) ? 'unknown' : 'cluster';
+/** @param {Api.AuditRecord | undefined} record absent for the cluster's own decisions */
+function author(record) {
+  return record ? record.caller || `anonymous at ${record.address}` : 'cluster';
 }

@@ -3,17 +3,7 @@ import { describeClaim } from './member-text.js';
 
 /** Formats committed events for display. */
 
-/** @type {(keyof Api.Event)[]} */
-const OBJECTS = ['segment', 'pool', 'member', 'listener', 'loadBalancer', 'prefixList'];
 const PORTS_MAX = 4;
-
-/**
- * Returns true if the events come from a write, and not from the nodes' observations.
- * @param {Api.Event[]} events
- */
-export function isWritten(events) {
-  return events.some((event) => OBJECTS.some((kind) => event[kind]) || event.timers || event.slotFunction || event.provisionalTakeover !== undefined || event.maintenance);
-}
 
 /**
  * @param {Api.Event[]} events the first events of one Raft log entry, at least one

@@ -16,6 +16,7 @@ import io.quorumlb.proto.v1.ListAuditRecordsResponse;
 import io.quorumlb.proto.v1.ListRevisionsRequest;
 import io.quorumlb.proto.v1.Role;
 import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.UndoRequest;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.io.IOException;
@@ -106,6 +107,17 @@ class AuditRecordsTest {
         String message = String.valueOf(
                 failed(Code.PERMISSION_DENIED, () -> otto.undo(undo)).getMessage());
         assertTrue(message.contains("deletes p2, which requires the deployer or admin role"), message);
+        UndoRequest preview = undo.toBuilder().setDryRun(true).build();
+        assertTrue(otto.undo(preview).getWarningsList().toString().contains("permission-denied: this undo deletes p2"));
+        String viewer = site.as("viewer").undo(preview).getWarningsList().toString();
+        assertTrue(viewer.contains("preview-only: ") && !viewer.contains("permission-denied"), viewer);
+        assertEquals(List.of(), site.as("admin").undo(preview).getWarningsList());
+        var prune = ApplyRequest.newBuilder()
+                .setSite(Site.getDefaultInstance())
+                .setPrune(true)
+                .setDryRun(true)
+                .build();
+        assertTrue(otto.apply(prune).getWarningsList().toString().contains("permission-denied: "));
         long back = site.as("admin").undo(undo).getRevision();
         assertEquals(revision + 1, back);
         var records = site.audit(ListAuditRecordsRequest.newBuilder().setRevision(back))

@@ -127,6 +127,7 @@ final class WriteRule {
         expectedRevision(write)
                 .filter(expected ->
                         !found.contains(expected) && (created || write.options().hasExpectedRevision()))
+                .filter(expected -> expected > found.to() || !areClusterRevisions(expected + 1, found.from()))
                 .ifPresent(expected -> report(
                         "a write that expected revision %d succeeded at revision %d".formatted(expected, found.to()),
                         outcome));
@@ -140,6 +141,15 @@ final class WriteRule {
                             run.revisions.at(actual).orElseThrow().origin(),
                             outcome));
         }
+    }
+
+    /** The cluster's own revisions, such as the steps of a ramp, need not fail a precondition. */
+    private boolean areClusterRevisions(long from, long to) {
+        return LongStream.rangeClosed(from, to)
+                .allMatch(revision -> run.log
+                        .creating(revision)
+                        .filter(commit -> commit.write().isEmpty())
+                        .isPresent());
     }
 
     private static Optional<Long> expectedRevision(Write write) {

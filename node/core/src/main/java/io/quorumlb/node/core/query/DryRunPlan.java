@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.query;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.Plan;
@@ -36,6 +37,11 @@ public final class DryRunPlan {
     /** Returns the plan that this node would make for the pool as leader. */
     public Plan plan(Pool pool) {
         return Planner.plan(next, pool, view(pool));
+    }
+
+    /** Returns true if the disruption guard would hold the pool's configuration. */
+    public boolean isHeld(Pool pool) {
+        return plan(pool).holds().stream().anyMatch(hold -> hold.code().equals(Guard.DISRUPTION.code()));
     }
 
     /** Returns the plan that this node would make if every guard were overridden. */

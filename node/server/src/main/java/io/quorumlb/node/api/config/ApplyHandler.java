@@ -33,6 +33,10 @@ final class ApplyHandler {
         ManifestPlanner.Planned planned;
         ManifestPlan.Changes diff;
         ConfigChange change;
+        List<String> subjects = request.getSite().getMembersList().stream()
+                .map(member -> member.getPool())
+                .distinct()
+                .toList();
         try {
             planned = ManifestPlanner.plan(request, context.state());
             diff = diff(request, planned, context.model());
@@ -40,7 +44,11 @@ final class ApplyHandler {
             long base = request.getSite().getRevision();
             boolean checksBase =
                     base != 0 && !request.getDryRun() && !diff.changes().isEmpty();
-            change = (checksBase ? context.expecting(base) : context).simulate(diff.batch());
+            change = GuardOverrides.simulate(
+                    checksBase ? context.expecting(base) : context,
+                    diff.batch(),
+                    subjects,
+                    request.getOverrideGuard() ? GuardOverrides.Scope.ALL : GuardOverrides.Scope.NONE);
         } catch (StatusRuntimeException first) {
             RoleThreads.throwIfCancelled();
             StatusRuntimeException all = ApplyErrors.complete(first, request, context.state());
@@ -49,12 +57,12 @@ final class ApplyHandler {
         List<ObjectChange> objects = request.getBrief()
                 ? ObjectChanges.brief(diff)
                 : ObjectChanges.of(diff, context.model(), change.after().model());
-        if (!context.dryRun() && request.getExactServicesCount() > 0) {
-            UndoHandler.requireRole("change", objects);
-        }
+        List<String> denied =
+                request.getExactServicesCount() > 0 ? UndoHandler.checkRole("change", objects, context) : List.of();
         return change.plan(ApplyResponse.newBuilder()
                         .addAllChanges(objects)
-                        .addAllPools(change.pools(objects))
+                        .addAllPools(change.pools(objects, subjects))
+                        .addAllWarnings(denied)
                         .addAllWarnings(change.warnings())
                         .addAllWarnings(OverrideWarnings.between(context.cluster(), change.after()))
                         .addAllWarnings(ServiceOmissions.warnings(request, planned.manifest(), context.model()))

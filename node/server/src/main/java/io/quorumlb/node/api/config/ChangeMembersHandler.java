@@ -57,7 +57,11 @@ final class ChangeMembersHandler {
         List<ObjectChange> objects = change.objects();
         return change.plan(ChangeMembersResponse.newBuilder()
                         .addAllChanges(objects)
-                        .addAllPools(change.pools(objects))
+                        .addAllPools(change.pools(
+                                objects,
+                                selected.stream()
+                                        .map(target -> target.pool().name())
+                                        .toList()))
                         .addAllMembers(selected.stream().map(Selected::path).toList())
                         .addAllDeletedMembers(departing.paths())
                         .addAllWarnings(change.warnings())

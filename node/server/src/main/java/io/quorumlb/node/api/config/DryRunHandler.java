@@ -2,14 +2,10 @@ package io.quorumlb.node.api.config;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.wire.AuditCodec;
-import io.quorumlb.consensus.wire.FeatureLevels;
-import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.write.AuditChanges;
 import io.quorumlb.node.api.write.WriteExecutor;
-import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.proto.v1.DryRunResponse;
@@ -28,11 +24,6 @@ public final class DryRunHandler {
      */
     public static DryRunResponse respond(WriteExecutor.Planned write, NodeState state, MonotonicTime now) {
         Command command = write.plan().command();
-        int level = state.cluster().featureLevel();
-        FeatureLevels.unmetLevel(command, level).ifPresent(needed -> {
-            throw ApiErrors.tooNew(
-                    new ProposeOutcome.TooNew(needed, level), FeatureLevelUpgrade.blockers(state, needed, now));
-        });
         ConfigChange change = new PlanContext(state, write.origin(), true, now).simulate(command);
         List<ObjectChange> objects = change.objects();
         return DryRunResponse.newBuilder()

@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
@@ -7,10 +8,13 @@ import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ApplyResult;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.write.EntrySize;
 import io.quorumlb.node.api.write.LinkChecks;
+import io.quorumlb.node.api.write.OwnRevisions;
+import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 
@@ -41,7 +45,16 @@ record PlanContext(NodeState state, Origin origin, boolean dryRun, MonotonicTime
      * @throws io.grpc.StatusRuntimeException if the state machine rejects it, it cannot work on the nodes' links, or it does not fit into a Raft log entry
      */
     ConfigChange simulate(Command command) {
-        var write = new Command.Requested(expecting(cluster().revision()).origin(), command);
+        if (dryRun) {
+            // The leader checks this for a write.
+            int level = cluster().featureLevel();
+            FeatureLevels.unmetLevel(command, level).ifPresent(needed -> {
+                throw ApiErrors.tooNew(
+                        new ProposeOutcome.TooNew(needed, level), FeatureLevelUpgrade.blockers(state, needed, now));
+            });
+        }
+        Origin expecting = OwnRevisions.skip(expecting(cluster().revision()).origin(), cluster());
+        var write = new Command.Requested(expecting, command);
         ApplyResult result = StateMachine.apply(cluster(), write, RoleThreads::throwIfCancelled);
         RoleThreads.throwIfCancelled();
         if (result.outcome() instanceof Outcome.Rejected rejection) {

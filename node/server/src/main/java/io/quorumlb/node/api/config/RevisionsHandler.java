@@ -152,6 +152,7 @@ public final class RevisionsHandler {
                         .orElse("write by an unknown caller");
             case DNS -> "the members followed DNS";
             case TIME -> "timer expired";
+            case GATEWAYS -> "a new node took over the gateways of a removed one";
             case TRIAL -> "the new health monitor passed its trial";
             case UPGRADE -> "all nodes built the requested table";
         };

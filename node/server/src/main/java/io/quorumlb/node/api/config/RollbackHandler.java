@@ -47,7 +47,8 @@ final class RollbackHandler {
         if (!UpgradeHandler.isDesired(pool, target.algorithm(), target.slots())) {
             edits.add(new Command.PreparePoolUpgrade(pool.name(), target.algorithm(), target.slots()));
         }
-        ConfigChange change = context.simulate(new Command.Batch(edits));
+        ConfigChange change = GuardOverrides.simulate(
+                context, new Command.Batch(edits), List.of(pool.name()), GuardOverrides.Scope.RETURNING);
         var response = RollbackPoolResponse.newBuilder().addAllMembers(members).addAllWarnings(change.warnings());
         change.after()
                 .model()

@@ -11,9 +11,11 @@ import io.quorumlb.consensus.manifest.UndoPlan.Conflict;
 import io.quorumlb.consensus.manifest.UndoPlanner;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
+import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.node.access.CallContext;
+import io.quorumlb.node.access.RoleWarnings;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.error.ErrorHints;
 import io.quorumlb.node.api.request.Commands;
@@ -38,23 +40,40 @@ final class UndoHandler {
         requireRevision(request);
         return switch (UndoPlanner.of(context.cluster(), request.getRevision())) {
             case UndoPlan.Unknown _ -> throw RevisionsHandler.unknownRevision(context.cluster(), request.getRevision());
-            case UndoPlan.Blocked(var conflicts) -> plan(unchanged(context), conflicts);
-            case UndoPlan.Possible(Command command) -> plan(command, context);
+            case UndoPlan.Blocked(var conflicts) -> plan(unchanged(context), List.of(), conflicts);
+            case UndoPlan.Possible(Command command) -> plan(request, command, context);
         };
     }
 
-    private static WritePlan plan(Command command, PlanContext context) {
+    private static WritePlan plan(UndoRequest request, Command command, PlanContext context) {
+        List<String> subjects = pools(context.cluster(), request.getRevision());
         ConfigChange change;
         try {
-            change = context.simulate(command);
+            change = GuardOverrides.simulate(
+                    context,
+                    command,
+                    subjects,
+                    request.getOverrideGuard() ? GuardOverrides.Scope.ALL : GuardOverrides.Scope.RETURNING);
         } catch (StatusRuntimeException e) {
             Status status = ErrorHints.addTo(e, context.cluster()).getStatus();
             if (status.getCode() == Status.Code.ABORTED || status.getCode() == Status.Code.CANCELLED) {
                 throw e;
             }
-            return plan(unchanged(context), List.of(new Conflict(String.valueOf(status.getDescription()), 0)));
+            return plan(
+                    unchanged(context), List.of(), List.of(new Conflict(String.valueOf(status.getDescription()), 0)));
         }
-        return plan(change, vipConflicts(context.state(), change.after().model()));
+        return plan(
+                change, subjects, vipConflicts(context.state(), change.after().model()));
+    }
+
+    /** Returns the pools in which a revision changed members. A repeated undo has no edits that would name them. */
+    private static List<String> pools(ClusterState cluster, long revision) {
+        return cluster.revisions().revision(revision).stream()
+                .flatMap(known -> known.reverseDelta().members().old().values().stream())
+                .flatMap(member -> cluster.model().pools().find(member.poolId()).stream())
+                .map(Pool::configuredName)
+                .distinct()
+                .toList();
     }
 
     private static ConfigChange unchanged(PlanContext context) {
@@ -62,16 +81,16 @@ final class UndoHandler {
     }
 
     /** A dry run reports the conflicts; a write fails with them. */
-    private static WritePlan plan(ConfigChange change, List<Conflict> conflicts) {
+    private static WritePlan plan(ConfigChange change, List<String> subjects, List<Conflict> conflicts) {
         ClusterState cluster = change.context().cluster();
         List<ObjectChange> objects = change.objects();
         if (!change.context().dryRun()) {
             requireNone(cluster, conflicts);
-            requireRole("undo", objects);
         }
         var response = UndoResponse.newBuilder()
                 .addAllChanges(objects)
-                .addAllPools(change.pools(objects))
+                .addAllPools(change.pools(objects, subjects))
+                .addAllWarnings(checkRole("undo", objects, change.context()))
                 .addAllWarnings(change.warnings());
         conflicts.forEach(conflict -> response.addObstacles(
                 UndoObstacle.newBuilder().setReason(describe(cluster, conflict)).setRevision(conflict.revision())));
@@ -130,8 +149,21 @@ final class UndoHandler {
                                         .orElse(""));
     }
 
+    /** Rejects a write for which the caller lacks the role. Returns the rejection of a dry run as a warning. */
+    static List<String> checkRole(String write, List<ObjectChange> changes, PlanContext context) {
+        try {
+            requireRole(write, changes);
+            return List.of();
+        } catch (StatusRuntimeException denied) {
+            if (!context.dryRun()) {
+                throw denied;
+            }
+            return List.of(RoleWarnings.of(denied));
+        }
+    }
+
     /** Operators may delete members; deleting any other object requires the deployer role, whichever write does it. Tenants may delete their own objects. */
-    static void requireRole(String write, List<ObjectChange> changes) {
+    private static void requireRole(String write, List<ObjectChange> changes) {
         boolean mayDelete = CallContext.author()
                 .map(author -> author.caller().role().covers(Role.DEPLOYER)
                         || author.caller().isConfined())

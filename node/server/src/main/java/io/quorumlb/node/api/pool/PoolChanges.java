@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Predicts the effect of a configuration change on the pools' slot tables. */
 public final class PoolChanges {
@@ -39,9 +40,17 @@ public final class PoolChanges {
         this.planner = new DryRunPlan(state, after, now);
     }
 
-    /** Returns the effect on the named pools and on their linked pools, which share their members. */
+    /**
+     * Returns the effect on the named pools and on their linked pools, which share their members.
+     *
+     * @param unchanged further pools; like port pools, they are listed only if the disruption guard holds them
+     */
     public static List<PoolChange> all(
-            SortedSet<String> names, NodeState state, ClusterState after, MonotonicTime now) {
+            SortedSet<String> names,
+            SortedSet<String> unchanged,
+            NodeState state,
+            ClusterState after,
+            MonotonicTime now) {
         SortedSet<String> pools = new TreeSet<>(names);
         for (String name : names) {
             FollowedPool.linkedPools(after.model(), name).stream()
@@ -50,12 +59,29 @@ public final class PoolChanges {
         }
         requireWithinLimit(pools, after);
         var predictor = new PoolChanges(state, after, now);
+        for (String name :
+                Stream.concat(names.stream(), unchanged.stream()).distinct().toList()) {
+            RoleThreads.throwIfCancelled();
+            Stream.concat(after.model().pool(name).stream(), FollowedPool.linkedPools(after.model(), name).stream())
+                    // The hold of a service stands for those of its ports.
+                    .filter(pool -> !pools.contains(pool.name()) && predictor.isHeld(pool.name()))
+                    .filter(pool -> !pool.portPool() || !predictor.isHeld(name))
+                    .forEach(pool -> pools.add(pool.name()));
+        }
         List<PoolChange> changes = new ArrayList<>();
         for (String pool : pools) {
             RoleThreads.throwIfCancelled();
             changes.add(predictor.of(pool));
         }
         return changes;
+    }
+
+    /** Only a pool that has a table can be held. */
+    private boolean isHeld(String name) {
+        return after.model()
+                .pool(name)
+                .filter(pool -> after.generation(pool.id()).isPresent() && planner.isHeld(pool))
+                .isPresent();
     }
 
     /** Rejects a dry run that would compute too many slots. */

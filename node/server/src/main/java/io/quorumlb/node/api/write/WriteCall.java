@@ -89,20 +89,26 @@ final class WriteCall<Q extends Message, A> {
         } catch (StatusRuntimeException rejection) {
             return onRejectedByNode(rejection, basis);
         }
-        return propose(Warnings.addTo(plan, method, watch.current()));
+        return propose(Warnings.addTo(plan, method, watch.current()), basis);
     }
 
-    private Optional<A> propose(WritePlan plan) throws InterruptedException {
+    private Optional<A> propose(WritePlan plan, ClusterState basis) throws InterruptedException {
         boolean unconditional = shortcut == Shortcut.READY && shortcut.covers(plan);
-        Command.Requested entry =
-                WriteEntries.of(watch.current().cluster(), unconditional ? plan.validAtAnyRevision() : plan, origin);
+        Command.Requested entry = WriteEntries.of(
+                watch.current().cluster(),
+                unconditional ? plan.validAtAnyRevision() : plan,
+                OwnRevisions.skip(origin, basis));
         switch (plan.simulated() ? writes.propose(entry) : checkAndPropose(entry)) {
             case Outcome.Done done -> {
                 addressCheck.onCommitted();
                 return response(done, Optional.of(plan));
             }
             case Outcome.Rejected _ when unconditional -> abandonShortcut();
-            case Outcome.Rejected rejection -> onRejectedByLog(rejection, plan);
+            case Outcome.Rejected rejection -> {
+                if (!isOvertakenByCluster(rejection, entry.origin(), basis)) {
+                    onRejectedByLog(rejection, plan);
+                }
+            }
         }
         return Optional.empty();
     }
@@ -151,6 +157,27 @@ final class WriteCall<Q extends Message, A> {
         } else {
             turns.awaitNextTurn();
         }
+    }
+
+    /**
+     * Returns true if the caller's expected revision failed, and another attempt would propose a different one: the
+     * cluster has added a revision of its own, or the error must name the caller's number.
+     */
+    private boolean isOvertakenByCluster(Outcome.Rejected rejection, Origin proposed, ClusterState basis)
+            throws InterruptedException {
+        if (origin.expectedRevision().isEmpty()
+                || !rejection.field().equals("options.expected_revision")
+                || !turns.mayFollow(attempt)) {
+            return false;
+        }
+        if (origin.expectedRevision().getAsLong() >= basis.revision()
+                || !proposed.expectedRevision().equals(origin.expectedRevision())) {
+            // This node may not have the revision that came first.
+            boolean _ = tryCatchUp();
+        }
+        return !OwnRevisions.skip(origin, watch.current().cluster())
+                .expectedRevision()
+                .equals(proposed.expectedRevision());
     }
 
     /** A plan from the newer state gives the request's own error, or finds its objects in place. */

@@ -106,10 +106,19 @@ public final class WriteMethod<Q extends Message, A> {
         return message.build();
     }
 
-    /** Returns the response to a dry run, which carries the revision that the plan is based on. */
+    /** Returns true if the plan's response lists a changed object. */
+    public boolean listsChanges(WritePlan plan) {
+        return field(responsePrototype, "changes")
+                .flatMap(field -> plan.response().filter(response -> response.getRepeatedFieldCount(field) > 0))
+                .isPresent();
+    }
+
+    /** Returns the response to a dry run, with further warnings and the revision that the plan is based on. */
     @SuppressWarnings("unchecked") // The prototype is the method's.
-    public A dryRunResponse(WritePlan plan) {
+    public A dryRunResponse(WritePlan plan, List<String> warnings) {
         Message.Builder message = plan.response().orElse(responsePrototype).toBuilder();
+        field(responsePrototype, "warnings")
+                .ifPresent(field -> warnings.forEach(warning -> message.addRepeatedField(field, warning)));
         plan.basis().ifPresent(basis -> message.setField(revision, basis));
         return (A) message.build();
     }
