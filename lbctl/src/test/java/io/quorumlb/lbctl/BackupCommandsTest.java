@@ -132,9 +132,18 @@ class BackupCommandsTest {
 
     @Test
     void recordsOnlyAStoredBackupAndSucceedsIfThatFails() throws IOException {
-        BackupResponse current = response().toBuilder().setFeatureLevel(Feature.BACKUP_RECORDS.level()).build();
+        BackupResponse current = response().toBuilder()
+                .setFeatureLevel(Feature.BACKUP_RECORDS.level())
+                .build();
         var _ = node.answers("Backup", current);
-        assertNotEquals(0, CommandResult.at(node, "backup " + Files.createFile(directory.resolve("file")).resolve("a")).status());
+        assertNotEquals(
+                0,
+                CommandResult.at(
+                                node,
+                                "backup "
+                                        + Files.createFile(directory.resolve("file"))
+                                                .resolve("a"))
+                        .status());
         assertFalse(node.requests().stream().anyMatch(RecordBackupRequest.class::isInstance));
 
         var _ = node.answers("Backup", current);

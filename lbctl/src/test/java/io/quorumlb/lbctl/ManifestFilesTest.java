@@ -61,7 +61,9 @@ class ManifestFilesTest {
 
         List<Pool> pools = sent("-f %s/lb -f %s %s".formatted(directory, repeated, write("e.txt", pool("e"))));
 
-        assertEquals(List.of("a", "b", "c", "d", "e"), pools.stream().map(Pool::getName).toList());
+        assertEquals(
+                List.of("a", "b", "c", "d", "e"),
+                pools.stream().map(Pool::getName).toList());
     }
 
     @Test
@@ -94,7 +96,8 @@ class ManifestFilesTest {
         Path manifest = write("lb/a.yaml", pool("a"));
         Path empty = Files.createDirectory(directory.resolve("empty"));
         rejected("--prune -f %s -f %s".formatted(manifest, empty)).prints("the directory has no *.yaml");
-        rejected("--prune -f %s -f %s".formatted(manifest, write("b.yaml", "\n"))).prints("b.yaml: the file is empty");
+        rejected("--prune -f %s -f %s".formatted(manifest, write("b.yaml", "\n")))
+                .prints("b.yaml: the file is empty");
 
         Files.createSymbolicLink(directory.resolve("lb/teams"), directory.resolve("missing"));
         rejected("--prune -f %s/lb".formatted(directory)).prints("check the link");

@@ -36,7 +36,8 @@ class ValidateTest {
     private Path directory;
 
     private CommandResult validate(String text, String options) throws IOException {
-        return CommandResult.line("validate %s -f %s".formatted(options, Files.writeString(directory.resolve("a.yaml"), text)));
+        return CommandResult.line(
+                "validate %s -f %s".formatted(options, Files.writeString(directory.resolve("a.yaml"), text)));
     }
 
     static List<Path> examples() throws IOException {
@@ -48,7 +49,9 @@ class ValidateTest {
     @ParameterizedTest
     @MethodSource("examples")
     void examplesAreValid(Path file) {
-        CommandResult.line("validate --prune -f " + file).endsWith(ExitCode.SUCCESS).writes(file + ": valid\n");
+        CommandResult.line("validate --prune -f " + file)
+                .endsWith(ExitCode.SUCCESS)
+                .writes(file + ": valid\n");
     }
 
     @ParameterizedTest
@@ -127,15 +130,21 @@ class ValidateTest {
 
     @Test
     void outsideReferenceIsAnErrorOnlyIfPruningWouldDeleteItsTarget() throws IOException {
-        assertTrue(validate(LISTENER, "").out().contains("a.yaml:1: listeners[extra] depends on the cluster's pools[elsewhere]"));
-        validate(LISTENER, "--prune").endsWith(ExitCode.FAILURE).prints("a.yaml:1: ").prints("elsewhere");
+        assertTrue(validate(LISTENER, "")
+                .out()
+                .contains("a.yaml:1: listeners[extra] depends on the cluster's pools[elsewhere]"));
+        validate(LISTENER, "--prune")
+                .endsWith(ExitCode.FAILURE)
+                .prints("a.yaml:1: ")
+                .prints("elsewhere");
         validate(LISTENER, "--prune -l team=a").endsWith(ExitCode.SUCCESS);
     }
 
     @Test
     void objectsMustMatchTheSelector() throws IOException {
         validate(WEB, "-l team=a").endsWith(ExitCode.FAILURE).prints("do not match");
-        validate(WEB.replace("}]", ", labels: {team: a}}]"), "-l team=a --exact").endsWith(ExitCode.SUCCESS);
+        validate(WEB.replace("}]", ", labels: {team: a}}]"), "-l team=a --exact")
+                .endsWith(ExitCode.SUCCESS);
     }
 
     @Test

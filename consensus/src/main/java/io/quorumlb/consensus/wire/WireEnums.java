@@ -63,7 +63,9 @@ public final class WireEnums {
             WireEnum.of(MemberClaim.Phase.class, ClaimPhase.class, "reserved, drained or returning");
 
     public static final WireEnum<Role, io.quorumlb.proto.v1.Role> ROLE = WireEnum.of(
-            Role.class, io.quorumlb.proto.v1.Role.class, "ROLE_VIEWER, ROLE_TENANT, ROLE_OPERATOR, ROLE_DEPLOYER or ROLE_ADMIN");
+            Role.class,
+            io.quorumlb.proto.v1.Role.class,
+            "ROLE_VIEWER, ROLE_TENANT, ROLE_OPERATOR, ROLE_DEPLOYER or ROLE_ADMIN");
 
     /** Older versions leave this unspecified, which means the function that every switch supports. */
     public static final WireEnum<SlotFunction, io.quorumlb.proto.v1.SlotFunction> SLOT_FUNCTION = WireEnum.withDefault(

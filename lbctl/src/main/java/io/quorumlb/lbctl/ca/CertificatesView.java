@@ -29,7 +29,8 @@ record CertificatesView(Map<Path, X509Certificate> byFile) implements View<Struc
     private static final Integer SAN_IP_ADDRESS = 7;
 
     private static final Pattern NAME = Pattern.compile("(?:^|,)CN=([^,]+)");
-    private static final Pattern USE = Pattern.compile("(?:^|,)OU=quorumlb-(node|viewer|tenant|operator|deployer|admin)(?:,|$)");
+    private static final Pattern USE =
+            Pattern.compile("(?:^|,)OU=quorumlb-(node|viewer|tenant|operator|deployer|admin)(?:,|$)");
 
     /** Returns the same data for JSON and YAML output. */
     Struct toStruct() {

@@ -18,7 +18,8 @@ final class SubjectOptions {
             names = "--for",
             required = true,
             paramLabel = "ROLE",
-            description = "Holder of the certificate: node, or a client role (viewer, tenant, operator, deployer or admin).")
+            description =
+                    "Holder of the certificate: node, or a client role (viewer, tenant, operator, deployer or admin).")
     private CertificateUse use = CertificateUse.VIEWER;
 
     @Option(

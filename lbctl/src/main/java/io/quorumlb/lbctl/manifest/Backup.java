@@ -159,8 +159,8 @@ public final class Backup implements SessionCommand {
         try {
             var _ = session.writeSilently(stub -> stub.recordBackup(RecordBackupRequest.getDefaultInstance()));
         } catch (CommandFailure e) {
-            session.report("warning: the backup was written, but quorumlb_backup_age_seconds may not show it: "
-                    + e.message());
+            session.report(
+                    "warning: the backup was written, but quorumlb_backup_age_seconds may not show it: " + e.message());
         }
     }
 

@@ -86,7 +86,8 @@ final class ManifestFiles {
             } else if (MANIFEST.matcher(name).matches()) {
                 found.add(entry);
             } else if (!Files.exists(entry)) {
-                throw input(entry).invalid("cannot tell whether this is a directory; check the link and the permissions");
+                throw input(entry)
+                        .invalid("cannot tell whether this is a directory; check the link and the permissions");
             }
         }
         return found;

@@ -37,8 +37,9 @@ final class ManifestOption {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "Manifest in YAML or JSON, a directory tree of them, or - for standard input. May be repeated;"
-                    + " all documents are merged.")
+            description =
+                    "Manifest in YAML or JSON, a directory tree of them, or - for standard input. May be repeated;"
+                            + " all documents are merged.")
     private List<String> options = new ArrayList<>();
 
     @Parameters(paramLabel = "FILE", arity = "0..*", description = "Same as --file.")
@@ -59,7 +60,9 @@ final class ManifestOption {
 
     /** Returns the files and directories as the user gave them, for messages. */
     String name() {
-        return names().stream().map(name -> new InputFile("--file", name).name()).collect(Collectors.joining(", "));
+        return names().stream()
+                .map(name -> new InputFile("--file", name).name())
+                .collect(Collectors.joining(", "));
     }
 
     /** Returns true if a file was specified. */
@@ -124,7 +127,8 @@ final class ManifestOption {
     }
 
     private Map<String, ManifestPosition> locate(List<FieldError> errors) {
-        return ManifestReader.locate(sources, errors.stream().map(FieldError::field).toList());
+        return ManifestReader.locate(
+                sources, errors.stream().map(FieldError::field).toList());
     }
 
     /** Returns a line for each error, with its position if it has one, in the order of the files. */
@@ -170,7 +174,8 @@ final class ManifestOption {
         for (ManifestSource source : sources) {
             if (source.text().isBlank()) {
                 throw new InputFile("--file", source.name())
-                        .invalid("the file is empty, so --prune would delete what it had; remove it, or add --allow-empty");
+                        .invalid(
+                                "the file is empty, so --prune would delete what it had; remove it, or add --allow-empty");
             }
         }
         return request.setPrune(true);
@@ -213,7 +218,9 @@ final class ManifestOption {
     View<ApplyResponse> resultView(Site site) {
         return (response, page) -> {
             ApplyView.DONE.show(response, page);
-            if (!names().equals(List.of(InputFile.STANDARD_INPUT)) && site.getRevision() != 0 && response.getChangesCount() > 0) {
+            if (!names().equals(List.of(InputFile.STANDARD_INPUT))
+                    && site.getRevision() != 0
+                    && response.getChangesCount() > 0) {
                 page.line("before applying %s again, set 'revision: %d' in it (currently %d)"
                         .formatted(name(), response.getRevision(), site.getRevision()));
             }

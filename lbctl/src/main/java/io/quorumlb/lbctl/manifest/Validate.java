@@ -37,7 +37,8 @@ public final class Validate implements SessionCommand {
 
     @Option(
             names = "--prune",
-            description = "Check for 'apply --prune': without -l, reject references to objects that the manifest lacks.")
+            description =
+                    "Check for 'apply --prune': without -l, reject references to objects that the manifest lacks.")
     private boolean prune;
 
     @Option(names = "--allow-empty", description = "With --prune, allow an empty manifest.")
@@ -57,7 +58,8 @@ public final class Validate implements SessionCommand {
         skipped.forEach(line -> list.addValuesBuilder().setStringValue(line));
         session.print(
                 Struct.newBuilder()
-                        .putFields("skipped", Value.newBuilder().setListValue(list).build())
+                        .putFields(
+                                "skipped", Value.newBuilder().setListValue(list).build())
                         .build(),
                 (_, page) -> {
                     skipped.forEach(line -> page.line("only fields checked: " + line));

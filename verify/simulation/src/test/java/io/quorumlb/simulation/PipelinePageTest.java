@@ -86,7 +86,8 @@ class PipelinePageTest {
         String text = manifest.replace("192.0.2.50", vip.toString());
         for (int host = 1; host <= SERVERS.size(); host++) {
             text = text.replace(
-                    SERVERS.get(host - 1), cluster.world.topology.key(host).address().toString());
+                    SERVERS.get(host - 1),
+                    cluster.world.topology.key(host).address().toString());
         }
         Files.writeString(Files.createDirectories(directory.resolve("lb")).resolve("shop.yaml"), text);
     }
@@ -98,10 +99,16 @@ class PipelinePageTest {
             int status = command.equals(commands.getLast()) ? lastStatus : 0;
             ApiBridge.Output output = api.lbctl(command.substring("lbctl ".length())
                     .replace("-f lb", "-f " + directory.resolve("lb"))
-                    .replace("cluster.backup", directory.resolve("cluster.backup").toString())
+                    .replace(
+                            "cluster.backup",
+                            directory.resolve("cluster.backup").toString())
                     .replace("REVISION", revision));
             assertEquals(status, output.status(), () -> command + ": " + output);
-            revision = REVISION.matcher(output.out()).results().findFirst().map(found -> found.group(1)).orElse(revision);
+            revision = REVISION.matcher(output.out())
+                    .results()
+                    .findFirst()
+                    .map(found -> found.group(1))
+                    .orElse(revision);
         }
     }
 
@@ -131,7 +138,8 @@ class PipelinePageTest {
         int number = connections.size();
         var connection = new ClientConnection(
                 cluster.world,
-                new ClientConnection.Tuple(Protocol.TCP, new Ipv4Address(0x0a32_0001 + number), 10_000 + 7 * number, vip),
+                new ClientConnection.Tuple(
+                        Protocol.TCP, new Ipv4Address(0x0a32_0001 + number), 10_000 + 7 * number, vip),
                 80);
         require(connection, connection.request(cluster.leader(), SYN));
         require(connection, connection.reply(SYN | ACK));

@@ -108,8 +108,8 @@ public final class TokenFile {
                 return role;
             }
         }
-        throw new IllegalArgumentException(
-                "role '%s' is invalid: expected viewer, tenant, operator, deployer or admin".formatted(PlainText.of(word, 20)));
+        throw new IllegalArgumentException("role '%s' is invalid: expected viewer, tenant, operator, deployer or admin"
+                .formatted(PlainText.of(word, 20)));
     }
 
     private static byte[] digest(String hex) {

@@ -86,11 +86,14 @@ class DeployerTest {
             var _ = deployer.apply(TextFormat.parse(
                     "prune: true site {pools {name: 'web' monitor {type: MONITOR_TYPE_HTTP path: '/?s3cret'}}}",
                     ApplyRequest.class));
-            var maintenance = SetNodeMaintenanceRequest.newBuilder().setNode("n1").setMaintenance(true);
+            var maintenance =
+                    SetNodeMaintenanceRequest.newBuilder().setNode("n1").setMaintenance(true);
             failed(Code.PERMISSION_DENIED, () -> deployer.setNodeMaintenance(maintenance.build()));
             failed(
                     Code.PERMISSION_DENIED,
-                    () -> deployer.dryRun(DryRunRequest.newBuilder().setSetNodeMaintenance(maintenance).build()));
+                    () -> deployer.dryRun(DryRunRequest.newBuilder()
+                            .setSetNodeMaintenance(maintenance)
+                            .build()));
             failed(
                     Code.PERMISSION_DENIED,
                     () -> roles.as("operator").recordBackup(RecordBackupRequest.getDefaultInstance()));

@@ -48,8 +48,7 @@ class RequiredRoleTest {
 
     @Test
     void deletingServingObjectsRequiresADeployer() {
-        for (String name :
-                new String[] {"DeletePool", "DeleteListener", "DeleteSegment", "DeleteLoadBalancer"}) {
+        for (String name : new String[] {"DeletePool", "DeleteListener", "DeleteSegment", "DeleteLoadBalancer"}) {
             assertEquals(Role.DEPLOYER, RequiredRole.of(method(name)), name);
         }
         assertEquals(Role.OPERATOR, RequiredRole.of(method("DrainMember")));

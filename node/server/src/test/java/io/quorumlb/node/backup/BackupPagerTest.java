@@ -61,7 +61,8 @@ class BackupPagerTest {
         int count = 1;
         while (!part.getNextPageToken().isEmpty()) {
             // Others ask meanwhile, of a state that has gone on.
-            BackupResponse _ = parts.first(node(TestStates.latest()), BackupSecrets.BACKUP_SECRETS_INCLUDE, Role.ADMIN, "");
+            BackupResponse _ =
+                    parts.first(node(TestStates.latest()), BackupSecrets.BACKUP_SECRETS_INCLUDE, Role.ADMIN, "");
             part = parts.next(part.getNextPageToken(), Role.ADMIN).orElseThrow();
             assertTrue(part.getPart().size() <= PART);
             all = all.concat(part.getPart());

@@ -196,7 +196,12 @@ class AlertsTest {
 
     @Test
     void alertsRespectTheirForDurations() throws IOException, InterruptedException {
-        Process promtool = new ProcessBuilder(PrometheusServer.program("promtool"), "test", "rules", "alerts-test.yaml", "alerts-test-days.yaml")
+        Process promtool = new ProcessBuilder(
+                        PrometheusServer.program("promtool"),
+                        "test",
+                        "rules",
+                        "alerts-test.yaml",
+                        "alerts-test-days.yaml")
                 .directory(OBSERVE.toFile())
                 .redirectErrorStream(true)
                 .start();

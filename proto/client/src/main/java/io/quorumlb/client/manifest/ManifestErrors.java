@@ -81,7 +81,13 @@ final class ManifestErrors {
 
     /** Returns the text of a line, counted from 1; empty beyond the last line. */
     String line(int number) {
-        return fileOf(number).getValue().text().lines().skip(position(number).line() - 1L).findFirst().orElse("");
+        return fileOf(number)
+                .getValue()
+                .text()
+                .lines()
+                .skip(position(number).line() - 1L)
+                .findFirst()
+                .orElse("");
     }
 
     /**
@@ -98,8 +104,10 @@ final class ManifestErrors {
                 .sorted(Comparator.comparingInt(error -> error.getKey().line()))
                 .forEach(error -> lines.add(format(error.getKey(), error.getValue())));
         if (truncated) {
-            int lastLine = paths.keySet().stream().mapToInt(YamlProblem::line).max().orElseThrow();
-            lines.add("%s: only the first %d errors are shown".formatted(fileOf(lastLine).getValue().name(), ERRORS_MAX));
+            int lastLine =
+                    paths.keySet().stream().mapToInt(YamlProblem::line).max().orElseThrow();
+            lines.add("%s: only the first %d errors are shown"
+                    .formatted(fileOf(lastLine).getValue().name(), ERRORS_MAX));
         }
         throw new ManifestException(lines);
     }

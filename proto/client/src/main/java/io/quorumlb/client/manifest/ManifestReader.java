@@ -169,7 +169,8 @@ public final class ManifestReader {
     }
 
     /** Locates fields in several files, as {@link #locate(String, Collection)} does in one. The result is in file order. */
-    public static SequencedMap<String, ManifestPosition> locate(List<ManifestSource> sources, Collection<String> paths) {
+    public static SequencedMap<String, ManifestPosition> locate(
+            List<ManifestSource> sources, Collection<String> paths) {
         ManifestReader reader = parseOffline(sources);
         SequencedMap<String, ManifestPosition> positions = new LinkedHashMap<>();
         paths.stream()

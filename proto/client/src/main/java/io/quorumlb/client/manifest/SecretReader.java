@@ -66,7 +66,8 @@ final class SecretReader {
 
     /** Resolves the references that follow in an environment. */
     void readFrom(ManifestEnvironment sources) {
-        lookUp = keys -> keys.containsKey(ENV) ? variable(sources, keys.get(ENV)) : file(sources, keys.getOrDefault(FILE, ""));
+        lookUp = keys ->
+                keys.containsKey(ENV) ? variable(sources, keys.get(ENV)) : file(sources, keys.getOrDefault(FILE, ""));
     }
 
     /** Resolves the references that follow to a value that suits every field, without reading anything. */

@@ -101,8 +101,9 @@ final class YamlDocuments {
             problems.accept(parser.shifted(YamlProblem.of(
                     text, at(e.getProblemMark(), e.getProblem()), at(e.getContextMark(), e.getContext()))));
         } catch (YamlEngineException | ParseAbort e) {
-            Optional<YamlProblem> character =
-                    e instanceof ParseAbort ? Optional.empty() : YamlProblem.ofCharacters(text).map(parser::shifted);
+            Optional<YamlProblem> character = e instanceof ParseAbort
+                    ? Optional.empty()
+                    : YamlProblem.ofCharacters(text).map(parser::shifted);
             problems.accept(character.orElse(new YamlProblem(parser.line, String.valueOf(e.getMessage()))));
         }
     }
@@ -211,7 +212,9 @@ final class YamlDocuments {
 
     private Event next() {
         Event event = events.next();
-        line = event.getStartMark().map(mark -> linesBefore + mark.getLine() + 1).orElse(line);
+        line = event.getStartMark()
+                .map(mark -> linesBefore + mark.getLine() + 1)
+                .orElse(line);
         return event;
     }
 }

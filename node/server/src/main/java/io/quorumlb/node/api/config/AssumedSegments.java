@@ -53,7 +53,8 @@ final class AssumedSegments {
         site.getMembersList().forEach(member -> address(member).ifPresent(members::add));
         Stream.concat(
                         site.getListenersList().stream().map(listener -> listener.getVip()),
-                        site.getLoadBalancersList().stream().flatMap(owner -> Stream.of(owner.getVip(), owner.getVip6())))
+                        site.getLoadBalancersList().stream()
+                                .flatMap(owner -> Stream.of(owner.getVip(), owner.getVip6())))
                 .flatMap(vip -> parse(vip, IpAddress::parse).stream())
                 // A member at a VIP needs a segment, so that the state machine gets to reject it.
                 .filter(vip -> !members.contains(vip))
@@ -70,7 +71,8 @@ final class AssumedSegments {
     static ClusterState add(ClusterState cluster, Site.Builder site) {
         var assumed = new AssumedSegments(cluster, site);
         site.getPoolsBuilderList().stream()
-                .filter(pool -> pool.hasDns() && !assumed.listed.contains(pool.getDns().getSegment()))
+                .filter(pool ->
+                        pool.hasDns() && !assumed.listed.contains(pool.getDns().getSegment()))
                 .forEach(pool -> pool.getDnsBuilder().clearSegment());
         List<Member> placed = new ArrayList<>();
         for (Member member : site.getMembersList()) {
@@ -81,7 +83,8 @@ final class AssumedSegments {
                 assumed.cluster
                         .model()
                         .segmentOf(ANYWHERE)
-                        .ifPresent(segment -> placed.add(member.toBuilder().setSegment(segment.name()).build()));
+                        .ifPresent(segment -> placed.add(
+                                member.toBuilder().setSegment(segment.name()).build()));
             } else if (address(member).filter(assumed::cover).isPresent()) {
                 placed.add(member.toBuilder().clearSegment().build());
             }
@@ -111,7 +114,8 @@ final class AssumedSegments {
         }
         var gateways = new TreeMap<>(Map.of(new NodeId("offline"), prefix.network()));
         var segment = new Segment(0, "assumed-" + networks.size(), prefix, gateways);
-        cluster = StateMachine.apply(cluster, new Command.CreateSegment(segment)).state();
+        cluster =
+                StateMachine.apply(cluster, new Command.CreateSegment(segment)).state();
         return cluster.model().segment(segment.name()).isPresent() && networks.add(prefix);
     }
 

@@ -157,7 +157,8 @@ public final class OfflineCheck {
                 .filter(member -> hasHostName(member.build()))
                 .forEach(member -> member.setAddress(member.getAddress().replaceFirst("^[^:]*", ADDRESS)));
         assumed.getListenersBuilderList().stream()
-                .filter(listener -> listener.getVip().isEmpty() && isOutside("load_balancers", listener.getLoadBalancer()))
+                .filter(listener ->
+                        listener.getVip().isEmpty() && isOutside("load_balancers", listener.getLoadBalancer()))
                 .forEach(listener -> listener.setVip(ADDRESS));
         return assumed.build();
     }
@@ -200,7 +201,8 @@ public final class OfflineCheck {
 
     private boolean refersOutside(String path, String field, String list, String name) {
         if (isOutside(list, name)) {
-            skipped.add(violation(path + "." + field, "%s depends on the cluster's %s[%s]".formatted(path, list, name)));
+            skipped.add(
+                    violation(path + "." + field, "%s depends on the cluster's %s[%s]".formatted(path, list, name)));
         }
         return isOutside(list, name);
     }
@@ -208,7 +210,8 @@ public final class OfflineCheck {
     @SuppressWarnings("unchecked") // The caller names the list that has its type.
     private static <T> void retain(Site.Builder site, int number, Predicate<T> kept) {
         FieldDescriptor list = Site.getDescriptor().findFieldByNumber(number);
-        site.setField(list, ((List<T>) site.getField(list)).stream().filter(kept).toList());
+        site.setField(
+                list, ((List<T>) site.getField(list)).stream().filter(kept).toList());
     }
 
     /**
@@ -224,9 +227,12 @@ public final class OfflineCheck {
         if (dedicated.isEmpty() || shared.build().equals(site)) {
             return dedicated;
         }
-        Set<String> invalid =
-                simulate(shared.build(), state).stream().map(OfflineCheck::object).collect(Collectors.toSet());
-        return dedicated.stream().filter(error -> invalid.contains(object(error))).toList();
+        Set<String> invalid = simulate(shared.build(), state).stream()
+                .map(OfflineCheck::object)
+                .collect(Collectors.toSet());
+        return dedicated.stream()
+                .filter(error -> invalid.contains(object(error)))
+                .toList();
     }
 
     private static String object(FieldViolation error) {
@@ -237,7 +243,8 @@ public final class OfflineCheck {
         var origin = new Origin(
                 new RequestId("offline"), "", 0, OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
         var context = new PlanContext(state, origin, true, NOW);
-        return ApplyErrors.all(site, state, rest -> context.simulate(plan(rest, "", state).batch()));
+        return ApplyErrors.all(
+                site, state, rest -> context.simulate(plan(rest, "", state).batch()));
     }
 
     private ManifestPlan.Changes plan(Site site, String selector, NodeState state) {
@@ -249,10 +256,16 @@ public final class OfflineCheck {
                         .clearExactServices()
                         .build(),
                 state);
-        return ApplyHandler.diff(completed, ManifestPlanner.plan(completed, state), state.cluster().model());
+        return ApplyHandler.diff(
+                completed,
+                ManifestPlanner.plan(completed, state),
+                state.cluster().model());
     }
 
     private static FieldViolation violation(String field, String description) {
-        return FieldViolation.newBuilder().setField(field).setDescription(description).build();
+        return FieldViolation.newBuilder()
+                .setField(field)
+                .setDescription(description)
+                .build();
     }
 }

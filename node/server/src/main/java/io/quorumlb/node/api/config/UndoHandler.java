@@ -173,8 +173,8 @@ final class UndoHandler {
                 .filter(change -> change.getKind() != WireEnums.OBJECT_KIND.toWire(ObjectKind.MEMBER))
                 .findFirst()
                 .ifPresent(change -> {
-                    throw ApiErrors.permissionDenied(
-                            "this %s deletes %s, which requires the deployer or admin role".formatted(write, change.getName()));
+                    throw ApiErrors.permissionDenied("this %s deletes %s, which requires the deployer or admin role"
+                            .formatted(write, change.getName()));
                 });
     }
 }

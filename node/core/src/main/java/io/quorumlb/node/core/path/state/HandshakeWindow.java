@@ -135,13 +135,13 @@ public record HandshakeWindow(
     public HandshakeReport report() {
         HandshakeCounts counts =
                 periods.stream().map(Period::counts).reduce(HandshakeCounts.NONE, HandshakeCounts::plus);
-        return new HandshakeReport(counts, counts.succeeded() > 0 && !counts.areTooFew() && isAccepting(counts.succeeded()));
+        return new HandshakeReport(
+                counts, counts.succeeded() > 0 && !counts.areTooFew() && isAccepting(counts.succeeded()));
     }
 
     private boolean isAccepting(long succeeded) {
         Period last = periods.getLast();
         Duration usual = LENGTH_MAX.multipliedBy(SILENT_INTERVALS).dividedBy(succeeded);
-        return last.counts.succeeded() > 0
-                && since.since(last.end).compareTo(usual) <= 0;
+        return last.counts.succeeded() > 0 && since.since(last.end).compareTo(usual) <= 0;
     }
 }
