@@ -157,7 +157,9 @@ public enum Feature {
     /** A write may come from a caller with the deployer role. */
     DEPLOYER_ROLE(7),
     /** The state has the time of the last backup. */
-    BACKUP_RECORDS(7);
+    BACKUP_RECORDS(7),
+    /** A service's port pools and the port of its TCP check do not depend on the members' stored port. */
+    DECLARED_PORTS(7);
 
     private static final int HIGHEST_LEVEL =
             Arrays.stream(values()).mapToInt(Feature::level).max().orElseThrow();

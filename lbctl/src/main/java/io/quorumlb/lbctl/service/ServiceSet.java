@@ -1,5 +1,16 @@
 package io.quorumlb.lbctl.service;
 
+import io.quorumlb.proto.v1.UpdateServiceResponse;
+import io.quorumlb.proto.v1.UpdateServiceRequest;
+import io.quorumlb.proto.v1.ServiceConfig;
+import io.quorumlb.proto.v1.GetServiceResponse;
+import io.quorumlb.proto.v1.GetServiceRequest;
+import io.quorumlb.proto.v1.ApplyResponse;
+import com.google.protobuf.MessageOrBuilder;
+import java.util.regex.Pattern;
+import io.quorumlb.service.PortMap;
+import java.util.stream.Stream;
+import io.quorumlb.service.PoolPorts;
 import io.quorumlb.lbctl.listener.ServiceFilter;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.HostPort;
@@ -45,13 +56,15 @@ import picocli.CommandLine.Parameters;
             "lbctl service set web --vip 192.0.2.50:8080"
         })
 public final class ServiceSet implements WriteCommand {
+    private static final Pattern PORT_LIST = Pattern.compile("([0-9]+\\.[0-9.]+|\\[[^\\]]+\\]):(all|.*[-,:].*)");
+
     @Parameters(paramLabel = "SERVICE", description = "Service name, which is the name of its listener.")
     private String name = "";
 
     @Option(
             names = "--vip",
-            paramLabel = "VIP[:PORT]",
-            description = "New address, and optionally a single new port. Connections to the old one end.")
+            paramLabel = "VIP[:PORTS]",
+            description = "New address, and optionally all ports and targets, as in 'service create'. A single port that only gets another number keeps its target. Connections to an old address or port end.")
     private Optional<String> vip = Optional.empty();
 
     @Option(
@@ -85,22 +98,74 @@ public final class ServiceSet implements WriteCommand {
         // Validate the options before sending any request.
         var _ = update(Listener.getDefaultInstance());
         return session.change(stub -> stub.export(ExportRequest.getDefaultInstance()), current -> {
+            if (changesPortList(ServiceFilter.listeners(current.getSite(), name))) {
+                UpdateServiceRequest update = portsRequest(session);
+ return stub -> applied(stub.updateService(update));
+            }
             ApplyRequest request = request(current, session);
             return stub -> stub.apply(request);
         });
     }
 
+    /** Returns false if the service keeps its ports, or only the number of its single port changes. */
+    private boolean changesPortList(List<Listener> listeners) {
+        return vip.filter(text -> singleAddress().map(address -> address.port() != 0 && listeners.stream().map(ServicePort::of).distinct().count() > 1).orElse(true))
+                .isPresent();
+    }
+
+    /** Returns the value of --vip, unless it has a list, a range or a target. */
+    private Optional<HostPort> singleAddress() {
+        return vip.filter(text -> !PORT_LIST.matcher(text).matches()).map(text -> HostPort.parse("--vip", text));
+    }
+
+    /** The node expands the ports, as it does for a manifest. */
+    private UpdateServiceRequest portsRequest(Session session) {
+        GetServiceResponse current = session.query(stub -> stub.getService(GetServiceRequest.newBuilder().setName(name).build()));
+        ServiceConfig before = current.getService();
+        ServiceConfig.Builder service = before.toBuilder()
+                .setVip(vip.orElseThrow())
+                .setListener(update(before.getListener()).toBuilder().clearVip().clearPort().clearLabels())
+                .clearLabels()
+                .putAllLabels(labels.applyTo(before.getLabelsMap()));
+        poolOptions.applyTo(service.getPoolBuilder());
+        if (service.getPool().hasService()) {
+            service.setCheckPorts(service.getPool().getService().getCheckPorts()).getPoolBuilder().clearService();
+        }
+        var request = UpdateServiceRequest.newBuilder().setService(service).setExpectedServiceRevision(current.getServiceRevision());
+        request.getUpdateMaskBuilder()
+                .addPaths("vip")
+                .addAllPaths(changedFields("pool.", before.getPool(), service.getPool()))
+                .addAllPaths(changedFields("listener.", before.getListener(), service.getListener()))
+                .addAllPaths(changedFields("", before, service.setVip(before.getVip()).setPool(before.getPool()).setListener(before.getListener())));
+return request.build();
+}
+
+private static ApplyResponse applied(UpdateServiceResponse response) {
+        return ApplyResponse.newBuilder()
+                .setRevision(response.getRevision())
+                .addAllChanges(response.getChangesList())
+                .addAllPools(response.getPoolsList())
+                .addAllWarnings(response.getWarningsList())
+                .build();
+    }
+
+    private static List<String> changedFields(String prefix, MessageOrBuilder before, MessageOrBuilder after) {
+        return before.getDescriptorForType().getFields().stream()
+                .filter(field -> !before.getField(field).equals(after.getField(field)))
+                .map(field -> prefix + field.getName())
+                .toList();
+    }
+
     private ApplyRequest request(ExportResponse current, Session session) {
         Site all = current.getSite();
         List<Listener> listeners = ServiceFilter.listeners(all, name);
+        var ports = PoolPorts.of(Pool.getDefaultInstance(), listeners, List.of(), Stream.of());
         if (listeners.stream().map(ServicePort::of).distinct().count() > 1
-                && (memberPort.equals(Optional.of(0))
-                        || vip.filter(text -> HostPort.parse("--vip", text).port() != 0)
-                                .isPresent())) {
+                && memberPort.filter(port -> port == 0 || !ports.hasOneTarget()).isPresent()) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    "rejected: service '%s' has several ports; change them with 'lbctl apply --exact', or one with 'lbctl listener set'"
-                            .formatted(name));
+                    "rejected: service '%s' has several ports, and --member-port would replace all their targets; give each port its target with --vip %s"
+                            .formatted(name, PortMap.vip(listeners.getFirst(), PortMap.written(listeners))));
         }
         Site.Builder changed = Site.newBuilder()
                 .addAllListeners(listeners.stream().map(this::update).toList());
@@ -167,15 +232,13 @@ public final class ServiceSet implements WriteCommand {
     /** Moves the health check with the traffic, unless it has a port of its own or others depend on it. */
     private static void moveCheck(Pool.Builder pool, int port, Site all, List<Listener> listeners, Session session) {
         int probed = pool.getMonitor().getPort();
-        if (probed == port || !ServiceContinuity.hasPort(pool.getMonitor())) {
+        if (probed == port || !PoolPorts.hasPort(pool.getMonitor())) {
             return;
         }
-        int own = ServiceContinuity.usualPort(all.getMembersList().stream()
+        var ports = PoolPorts.of(pool.build(), listeners, List.of(), all.getMembersList().stream()
                 .filter(member -> member.getPool().equals(pool.getName()))
-                .toList());
-        boolean followsTraffic = (probed == 0 && own == 0)
-                || listeners.stream()
-                        .anyMatch(listener -> ServiceContinuity.reaches(listener, probed == 0 ? own : probed, own));
+                .map(PoolPorts::port));
+        boolean followsTraffic = listeners.stream().anyMatch(listener -> ports.target(listener) == ports.checked());
         boolean setByOption = all.getPoolsList().stream()
                 .anyMatch(old ->
                         old.getName().equals(pool.getName()) && old.getMonitor().getPort() != probed);
@@ -193,7 +256,7 @@ public final class ServiceSet implements WriteCommand {
     private Listener update(Listener before) {
         Listener.Builder listener =
                 before.toBuilder().clearLabels().putAllLabels(labels.applyTo(before.getLabelsMap()));
-        vip.map(text -> HostPort.parse("--vip", text)).ifPresent(address -> {
+        singleAddress().ifPresent(address -> {
             listener.setVip(address.address().toString());
             if (address.port() != 0) {
                 listener.setPort(address.port()).clearPortLast().clearAllPorts();

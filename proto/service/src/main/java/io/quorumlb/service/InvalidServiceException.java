@@ -12,6 +12,7 @@ public final class InvalidServiceException extends IllegalArgumentException {
         PORTS,
         PROTOCOL,
         MONITOR,
+        CHECKED_PORT,
         MEMBER
     }
 

@@ -45,7 +45,7 @@ public final class ServiceAddresses {
 
     /** Returns the name of a listener's port with its target on the members, such as {@code 80→8080}, if that is another port. */
     public static String withTarget(String name, Listener listener, int target) {
-        return target == 0 || target == listener.getPort() || !ServiceContinuity.isSinglePort(listener)
+        return target == 0 || target == listener.getPort() || !PoolPorts.isSinglePort(listener)
                 ? name
                 : name + "→" + target;
     }

@@ -91,7 +91,7 @@ public record ServiceTemplate(
 
     /** Returns the service with portless members, if it has several ports and all its members have the given one. */
     public ServiceTemplate withoutMemberPort(int port) {
-        return port == 0 || ports.size() == 1 || ServiceContinuity.commonPort(members.stream()) != port
+        return port == 0 || ports.size() == 1 || PoolPorts.commonPort(members) != port
                 ? this
                 : new ServiceTemplate(
                         listener,
@@ -99,7 +99,7 @@ public record ServiceTemplate(
                         protocols,
                         pool,
                         members.stream()
-                                .map(member -> PortMap.withPort(member, 0))
+                                .map(member -> PoolPorts.withPort(member, 0))
                                 .toList());
     }
 
@@ -140,8 +140,23 @@ public record ServiceTemplate(
                         .setPool(listener.getName()));
             }
         }
+        requireCheckedPort(site);
         return InlineLists.define(ServiceObjects.limitAffinityToUdp(site), listener.getName())
                 .build();
+    }
+
+    private void requireCheckedPort(Site.Builder site) {
+        HealthMonitor monitor = site.getPools(0).getMonitor();
+        var expanded = PoolPorts.of(site.getPools(0), site.getListenersList(), List.of(), site.getMembersList().stream().map(PoolPorts::port));
+        if (monitor.getPort() != 0 || !expanded.isUniform() || expanded.hasOneTarget() || expanded.key() != expanded.shownPort()) {
+            return;
+        }
+        CheckedPort.doubt(monitor, ports).ifPresent(better -> {
+            throw new InvalidServiceException(
+                    Part.CHECKED_PORT,
+                    "the check would run on the lowest port, %d, but port %d fits it better; name the members' port to check, such as %d"
+                            .formatted(ports.getFirst().first(), better.first(), better.target() == 0 ? better.first() : better.target()));
+        });
     }
 
     private int memberPort(ServicePort port, boolean untranslated) {
@@ -155,7 +170,7 @@ public record ServiceTemplate(
     public ServiceDefaults defaults(Site expanded) {
         var defaults = ServiceDefaults.newBuilder().addServices(listener.getName());
         expanded.getPrefixListsList().forEach(list -> defaults.addPrefixLists(list.getName()));
-        if (keepsDestinationPorts()) {
+        if (members.stream().allMatch(member -> PoolPorts.port(member) == 0)) {
             expanded.getMembersList().forEach(member -> defaults.addPortlessMembers(ServiceObjects.name(member)));
         }
         return defaults.build();

@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import java.util.OptionalInt;
 import static io.quorumlb.simulation.ClientConnection.ACK;
 import static io.quorumlb.simulation.ClientConnection.SYN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -117,6 +118,8 @@ class ServiceRoutesTest {
                 cluster.run(1);
             }
             requireChecks();
+            requireSameAsNew();
+            requireSecondVip(dice.pick(List.copyOf(targets.keySet())));
             requireExport(
                     dice.pick(List.of("export", "export --minimal", "export --minimal -l team=a", "export -l team=a")));
         }
@@ -134,17 +137,79 @@ class ServiceRoutesTest {
     }
 
     @Test
-    void httpCheckStaysOnItsPortAndSaysSo() throws IOException {
+    void httpCheckMovesToTheLowestPortAndSaysSo() throws IOException {
         http = true;
         httpTarget = 10_080;
         targets.putAll(Map.of(80, 10_080, 443, 10_443));
         applyFile();
         targets.remove(80);
 
-        assertTrue(applyFile().contains("runs on port 10080, to which no listener leads"));
+        httpTarget = 10_443;
+
+        assertTrue(applyFile().contains("moves from port 10080 to port 10443"));
         cluster.run(5);
         requireChecks();
         requireExport("export --minimal");
+    }
+
+    @Test
+    void httpCheckThatWouldRunOnTheMailPortIsRejectedWithItsRemedy() throws IOException {
+        ApiBridge.Output output = api.lbctl("apply -f " + write("services: [{name: shop, vip: '%s:25,80:8080', members: [%s], monitor: {path: /}}]".formatted(vip, address(1))));
+
+        assertEquals(64, output.status());
+        assertTrue(output.err().contains("monitor.port") && output.err().contains("such as 8080"), output::toString);
+    }
+
+    @Test
+    void addedLowerPortHasItsOwnHealth() throws IOException {
+        targets.clear();
+        targets.put(443, 443);
+        applyFile();
+        targets.put(80, 80);
+        applyFile();
+        closedPorts.addAll(List.of(List.of(1, 80), List.of(2, 443)));
+        cluster.run(8);
+
+        assertEquals(Set.of(2, 3), reached(80));
+        assertEquals(Set.of(1, 3), reached(443));
+    }
+
+    @Test
+    void portOfASeparateListenerIsNeverGuessed() throws IOException {
+        applyFile();
+        String create = "listener create other %s:443 --pool shop".formatted(vip);
+        ApiBridge.Output ambiguous = api.lbctl(create);
+        assertTrue(ambiguous.err().contains("name one with --member-port"), ambiguous::toString);
+
+        targets.put(993, 10_993);
+        applyFile();
+        succeed(create);
+        cluster.run(5);
+        targets.put(443, 443);
+        requireTargets();
+    }
+
+    @Test
+    void memberPortDoesNotReplaceSeveralTargets() throws IOException {
+        targets.putAll(Map.of(80, 10_080, 443, 10_443));
+        applyFile();
+
+        ApiBridge.Output output = api.lbctl("service set shop --member-port 9090");
+        assertEquals(1, output.status());
+        assertTrue(output.err().contains("--vip " + vipText(_ -> true)), output::toString);
+
+        succeed("apply --wait committed -f " + write("listeners: [{name: shop.443, pool: shop, vip: '%s:443'}]".formatted(vip)));
+        targets.put(443, 443);
+        cluster.run(5);
+        requireTargets();
+    }
+
+    @Test
+    void separateListenerWithTheNameOfAPortSurvivesAMinimalExport() throws IOException {
+        applyFile();
+        succeed("listener create shop.443 %s:443 --member-port 443 --pool shop".formatted(vip));
+
+        succeed("diff --exact -f " + write(succeed("export --minimal").out()));
     }
 
     @Test
@@ -242,7 +307,9 @@ class ServiceRoutesTest {
             }
             case 1 -> {
                 if (targets.size() == 1) {
-                    retarget(targets.firstKey(), 20_000 + targets.firstKey());
+                    int target = 20_000 + targets.firstKey();
+                    httpTarget = httpTarget == targets.firstEntry().getValue() ? target : httpTarget;
+                    targets.put(targets.firstKey(), target);
                     return succeed("service set shop --member-port "
                                     + targets.firstEntry().getValue())
                             .err();
@@ -277,15 +344,15 @@ class ServiceRoutesTest {
         if (targets.size() > 1 && targets.containsKey(port) && dice.percent(60)) {
             targets.remove(port);
         } else {
-            retarget(port, dice.percent(50) ? port : 10_000 * (1 + dice.below(2)) + port);
+            targets.put(port, dice.percent(50) ? port : 10_000 * (1 + dice.below(2)) + port);
         }
-        return dice.percent(50) ? applyFile() : update(dice.percent(60), "vip");
-    }
-
-    private void retarget(int port, int target) {
-        // A port that returns is a new one, and the check has stayed where it was.
-        httpTarget = port == 80 && targets.getOrDefault(port, 0) == httpTarget ? target : httpTarget;
-        targets.put(port, target);
+        httpTarget = targets.size() > 1 && targets.firstKey() == 25 ? targets.get(targets.tailMap(80).firstKey())
+                : dice.percent(80) ? targets.firstEntry().getValue() : 9_000;
+        return switch (dice.below(4)) {
+            case 0 -> update(dice.percent(60), "vip");
+            case 1 -> succeed("service set shop --vip %s%s".formatted(vipText(_ -> true), http ? " --probe-port " + httpTarget : "")).err();
+            default -> applyFile();
+        };
     }
 
     private String vipText(IntPredicate namesTarget) {
@@ -297,17 +364,26 @@ class ServiceRoutesTest {
                 .collect(Collectors.joining(",", vip + ":", ""));
     }
 
-    private String applyFile() throws IOException {
+    /** Returns the port that a declaration must name for the check; 0 if that is the lowest port's target. */
+    private int namedCheck() {
+        boolean implied = httpTarget == targets.firstEntry().getValue() && (targets.size() == 1 || targets.firstKey() != 25);
+        return !http || implied ? 0 : httpTarget;
+    }
+
+    private String file() {
         String members = hosts.stream()
                 .map(host -> "h%d=%s".formatted(host, address(host)))
                 .collect(Collectors.joining(", "));
-        Path file =
-                write("services: [{name: shop, vip: '%s', members: [%s], slots: 256, labels: {team: a}, balance: %s%s}]"
+        return ("services: [{name: shop, vip: '%s', members: [%s], slots: 256, labels: {team: a}, balance: %s%s}]"
                         .formatted(
                                 vipText(_ -> false),
                                 members,
                                 leastConnections ? "least_connections" : "hash",
-                                http ? ", monitor: {path: /health}" : ""));
+                                http ? ", monitor: {path: /health, port: %d}".formatted(namedCheck()).replace(", port: 0", "") : ""));
+    }
+
+    private String applyFile() throws IOException {
+        Path file = write(file());
         String warnings = succeed("apply --exact --wait committed -f " + file).err();
         succeed("diff --exact -f " + file);
         return warnings;
@@ -328,9 +404,7 @@ class ServiceRoutesTest {
                 config.getMembersBuilderList()
                         .forEach(member -> member.setAddress(member.getAddress().replace(port, "")));
             }
-            if (!masked && config.getPool().getMonitor().getPort() != 0) {
-                config.getPoolBuilder().getMonitorBuilder().setPort(http ? httpTarget : 0);
-            }
+            config.getPoolBuilder().getMonitorBuilder().setPort(namedCheck());
         } else {
             config.clearMembers();
             hosts.forEach(host -> config.addMembers(Member.newBuilder()
@@ -342,7 +416,7 @@ class ServiceRoutesTest {
                 .setService(config)
                 .setExpectedServiceRevision(read.getServiceRevision());
         if (masked) {
-            request.getUpdateMaskBuilder().addPaths(field);
+            request.getUpdateMaskBuilder().addAllPaths(field.equals("vip") ? List.of(field, "pool.monitor.port") : List.of(field));
         }
         history.add("%s %s %s"
                 .formatted(
@@ -425,7 +499,7 @@ class ServiceRoutesTest {
         probed.clear();
         cluster.run(2);
         probed.remove(SimTopology.MEMBER_PORT);
-        Set<Integer> expected = new TreeSet<>(targets.values());
+        Set<Integer> expected = new TreeSet<>(http && targets.size() == 1 ? List.of() : targets.values());
         if (http) {
             expected.add(httpTarget);
             model().withPortPools(pool(NAME))
@@ -436,6 +510,27 @@ class ServiceRoutesTest {
                                     history::toString)));
         }
         assertEquals(expected, probed, history::toString);
+    }
+
+    /** Whatever the edits were, the final file must change nothing, and give a new service the same export and addresses. */
+    private void requireSameAsNew() throws IOException {
+        succeed("diff --exact -f " + write(file()));
+        String otherVip = world.topology.vip(2).toString();
+        succeed("apply --wait committed -f " + write(file().replace(NAME, "copy").replace(vip.toString(), otherVip).replace("team: a", "team: b")));
+        assertEquals(
+                succeed("export --minimal -l team=b").out().replace("copy", NAME).replace(otherVip, vip.toString()).replace("team: b", "team: a"),
+                succeed("export --minimal -l team=a").out().replaceAll("(?ms)^prefixLists:.*", ""),
+                history::toString);
+        assertEquals(describe("copy"), describe(NAME), history::toString);
+        succeed("service delete copy");
+    }
+
+    /** A second VIP for one of the ports leads to the same target. */
+    private void requireSecondVip(int port) {
+        succeed("listener create second %s:%d --pool shop".formatted(world.topology.vip(2), port));
+        var second = model().services().find("second").orElseThrow();
+        assertEquals(OptionalInt.of(targets.get(port)), second.ports(model()).target(second.listeners().getFirst()), history::toString);
+        succeed("listener delete second");
     }
 
     /** The export must change nothing, and create the same service under another name and VIP. */

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.machine.edit;
 
+import io.quorumlb.feature.Feature;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.Rejections;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 final class AddressFamilyChecks {
     private final Model next;
     private final ConfigTransaction.Touched touched;
+    private final boolean joinsPortPools;
     /** The first member and the first listener of each address family, for each touched pool. */
     private final SortedMap<Integer, SortedMap<IpFamily, Member>> members = new TreeMap<>();
 
@@ -31,6 +33,7 @@ final class AddressFamilyChecks {
     private AddressFamilyChecks(ConfigTransaction transaction, Model next) {
         this.next = next;
         this.touched = transaction.touched();
+ joinsPortPools = transaction.before().supports(Feature.DECLARED_PORTS);
     }
 
     static Optional<ValidationError> validate(ConfigTransaction transaction, Model next) {
@@ -66,6 +69,7 @@ final class AddressFamilyChecks {
 
     private List<Integer> reached(Listener listener) {
         List<Integer> pools = new ArrayList<>(List.of(listener.poolId()));
+        next.configuredPool(listener.poolId()).map(Pool::id).filter(id -> joinsPortPools && id != listener.poolId()).ifPresent(pools::add);
         next.fallbackOf(listener).map(Pool::id).ifPresent(pools::add);
         return pools;
     }

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.machine.edit;
 
+import java.util.Comparator;
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.BalanceMethod;
@@ -40,6 +41,9 @@ final class PortLayout {
 
     private final boolean shared;
 
+    /** False before {@code DECLARED_PORTS}. */
+    private final boolean declared;
+
     /**
      * Analyses a service.
      *
@@ -47,7 +51,8 @@ final class PortLayout {
      * @param listeners those of the service
      * @param checksOneTarget true to check even a single target, because the service has lost its other ports
      */
-    PortLayout(Pool source, List<Member> members, List<Listener> listeners, boolean checksOneTarget) {
+    PortLayout(Pool source, List<Member> members, List<Listener> listeners, boolean checksOneTarget, boolean declared) {
+ this.declared = declared;
         this.source = source;
         ports = ServicePorts.of(source, members);
         boolean checks = source.service().filter(ServiceParts::checkPorts).isPresent()
@@ -84,21 +89,34 @@ final class PortLayout {
         return listener.traffic().transport().equals(Optional.of(Protocol.TCP));
     }
 
-    /** Returns true if a new listener gets a port pool, unless a pool has its target already. */
-    boolean deservesPool(Listener listener, int portPools) {
+    /**
+     * Returns true if a new listener gets a port pool, unless a pool has its target already.
+     *
+     * @param ofSource the listeners that the source pool serves so far
+     */
+    boolean deservesPool(Listener listener, List<Listener> ofSource, int portPools) {
         int target = target(listener).orElse(OWN_PORT);
         return isTcp(listener)
                 && targets.contains(target)
                 && target != OWN_PORT
-                && target != ports.common()
-                && target != ports.checked()
+                && (declared ? !ports.tcpTargets(ofSource).isEmpty() : target != ports.common() && target != ports.checked())
                 && portPools < PORT_POOLS_MAX;
     }
 
     /** Returns the source pool with the checks for the listeners that it serves. */
-    Pool source(List<Listener> served) {
-        return source.withFurtherPorts(ports.tcpTargets(served).stream()
-                .filter(target -> targets.contains(target) && target != OWN_PORT && !ports.connectsTo(target))
+    Pool source(List<Listener> served, List<Listener> all) {
+        SortedSet<Integer> own = ports.tcpTargets(served);
+        HealthMonitor monitor = source.monitor();
+        if (declared && !targets.isEmpty() && !own.isEmpty() && !own.contains(OWN_PORT) && onlyConnects(all)) {
+            int lowest = ports.tcpTargets(served.stream().filter(one -> isTcp(one) && target(one).isPresent())
+                    .sorted(Comparator.comparingInt(one -> one.traffic().ports().first())).limit(1).toList()).first();
+            if (lowest != ports.checked()) {
+                monitor = monitor.withPort(lowest == ports.common() ? OptionalInt.empty() : OptionalInt.of(lowest));
+            }
+        }
+        var checks = new ServicePorts(monitor, ports.common());
+        return source.withMonitor(monitor).withFurtherPorts(own.stream()
+                .filter(target -> targets.contains(target) && target != OWN_PORT && !checks.connectsTo(target))
                 .toList());
     }
 

@@ -193,9 +193,10 @@ final class PortPools {
                 source.withService(parts),
                 edited.presentMembersOf(source.id()),
                 own,
-                before.supports(Feature.INTERNAL_PORT_POOLS)
+                before.supports(Feature.INTERNAL_PORT_POOLS) && !before.supports(Feature.DECLARED_PORTS)
                         && edited.withPortPools(source).stream()
-                                .anyMatch(pool -> !pool.furtherPorts().isEmpty()));
+                                .anyMatch(pool -> !pool.furtherPorts().isEmpty()),
+ before.supports(Feature.DECLARED_PORTS));
 
         all.stream()
                 .filter(listener -> !names.contains(listener.name()))
@@ -208,7 +209,7 @@ final class PortPools {
         }
         added.forEach(listener -> place(listener, poolFor(listener, layout)));
 
-        transaction.put(layout.source(servedBy(source)));
+        transaction.put(layout.source(servedBy(source), own));
         for (Pool pool : portPools) {
             if (servedBy(pool).isEmpty() && (source.singlePrimary() || !hasConnections(pool))) {
                 transaction.remove(pool);
@@ -265,7 +266,7 @@ final class PortPools {
                 + listener.traffic().ports().first();
         // A listener that has clients cannot wait for the first checks of a new pool.
         if (previous(listener).isPresent()
-                || !layout.deservesPool(listener, portPools.size())
+                || !layout.deservesPool(listener, servedBy(source), portPools.size())
                 || name.length() > ObjectName.LENGTH_MAX
                 || transaction.pool(name).isPresent()
                 || transaction.nextId(ObjectKind.POOL).isEmpty()

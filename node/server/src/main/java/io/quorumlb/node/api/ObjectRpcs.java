@@ -1,5 +1,6 @@
 package io.quorumlb.node.api;
 
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ObjectKind;
@@ -59,7 +60,7 @@ record ObjectRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner configPlanne
 
     private WritePlan createListener(CreateListenerRequest request) throws InterruptedException {
         NodeState state = rpcs.applied();
-        Command.CreateListener command = Commands.of(request, state);
+        Command.CreateListener command = new ServiceTargets(state.cluster().model()).store(Commands.of(request, state));
         return InferredCreates.listener(command, state)
                 .orElseGet(() -> WritePlan.of(LinkChecks.require(state, command)));
     }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.api;
 
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -76,7 +77,9 @@ record TableRpcs(
         rpcs.plan(ControlServiceGrpc.getSetHealthMonitorMethod(), (request, _) -> setMonitor(request));
     }
 
-    private WritePlan setMonitor(SetHealthMonitorRequest request) throws InterruptedException {
+    private WritePlan setMonitor(SetHealthMonitorRequest given) throws InterruptedException {
+        var targets = new ServiceTargets(watch.current().cluster().model());
+        SetHealthMonitorRequest request = given.hasMonitor() ? given.toBuilder().setMonitor(targets.store(given.getPool(), given.getMonitor())).build() : given;
         if (!MonitorSecrets.hasMask(request.getMonitor())) {
             return WritePlan.of(LinkChecks.require(watch.current(), Commands.of(request)));
         }

@@ -98,7 +98,7 @@ class ServiceRpcsTest {
         assertEquals(List.of("web.8443"), update("80,443"));
         assertTrue(update("80").contains("web"));
         assertEquals(List.of("web.80:80"), listeners());
-        assertEquals("10.20.0.2:443", cluster.exported().getMembers(0).getAddress());
+        assertEquals("10.20.0.2:80", cluster.exported().getMembers(0).getAddress());
         assertEquals("10.20.0.2:80", get().getService().getMembers(0).getAddress());
         call("DeleteService", "name: 'web'");
         assertEquals(0, cluster.exported().getPoolsCount());
@@ -400,7 +400,7 @@ class ServiceRpcsTest {
     @Test
     void listenerThatOnlyHasTheNameOfAPortIsNoPart() {
         call("CreateService", web("80", MEMBER));
-        call("CreateListener", "listener {name: 'web.8443' pool: 'web' vip: '10.20.0.50' port: 8443}");
+        call("CreateListener", "listener {name: 'web.8443' pool: 'web' vip: '10.20.0.50' port: 8443 member_port: 8443}");
         assertEquals(List.of(), update("80"));
         call("DeleteService", "name: 'web'");
         assertEquals(List.of("web.8443:8443"), listeners());

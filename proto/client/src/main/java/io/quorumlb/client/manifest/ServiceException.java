@@ -22,7 +22,7 @@ public final class ServiceException extends IllegalArgumentException {
         this.part = switch (cause.part()) {
             case NAME, LABELS, VIP, PORTS -> Part.VIP;
             case PROTOCOL -> Part.PROTOCOL;
-            case MONITOR -> Part.MONITOR;
+            case MONITOR, CHECKED_PORT -> Part.MONITOR;
             case MEMBER -> Part.MEMBER;
         };
         this.member = cause.member();

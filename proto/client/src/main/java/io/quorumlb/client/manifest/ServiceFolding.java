@@ -1,5 +1,7 @@
 package io.quorumlb.client.manifest;
 
+import java.util.function.Function;
+import io.quorumlb.service.PoolPorts;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Listener;
@@ -38,72 +40,62 @@ final class ServiceFolding {
                         .setService(ServiceParts.getDefaultInstance())
                         .build()
                 : recorded.toBuilder().clearService().build();
-        Site objects = Site.newBuilder()
-                .addPools(pool)
-                .addAllMembers(members)
-                .addAllListeners(listeners)
-                .build();
-        PortMap map = PortMap.of(recorded, members, listeners);
-        ServiceTemplate plain = plain(pool, members, listeners);
-        Pool checked = map.pool().hasMonitor()
-                ? pool.toBuilder().setMonitor(map.pool().getMonitor()).build()
-                : pool;
-        ServiceTemplate mapped = mapped(plain, new PortMap(map.ports(), map.members(), checked));
-        return Stream.of(plain, mapped)
-                .filter(service ->
-                        pool.getFollow().isEmpty() && expandsTo(service, objects) && recreates(service, recorded, map))
+        Site objects = Site.newBuilder().addPools(pool).addAllMembers(members).addAllListeners(listeners).build();
+        // Only in a recorded service can a member's port be left from earlier edits.
+        Function<Site, PortMap> canonical = site -> canonical(site, recorded.getService());
+        Function<Site, PortMap> compared = recorded.hasService() ? canonical : ServiceFolding::literal;
+        return Stream.of(canonical.apply(objects), literal(objects))
+                .flatMap(map -> definitions(map, listeners))
+                .filter(service -> pool.getFollow().isEmpty() && expandsTo(service, objects, compared))
                 .findFirst();
     }
 
-    /** Returns a definition whose ports name their targets. */
-    private static ServiceTemplate mapped(ServiceTemplate plain, PortMap map) {
-        Listener listener = plain.listener().toBuilder().clearMemberPort().build();
-        var bare = new ServiceTemplate(listener, map.ports(), plain.protocols(), map.pool(), List.of());
-        IntPredicate implied = port ->
-                port == 0 || (port == bare.defaultMemberPort() && map.ports().size() == 1);
-        return new ServiceTemplate(
-                listener, map.ports(), plain.protocols(), foldPool(bare), foldMembers(bare, map.members(), implied));
+    private static PortMap literal(Site site) {
+        return PortMap.literal(site.getPools(0), site.getMembersList(), site.getListenersList());
     }
 
-    /** Returns a definition without targets. */
-    private static ServiceTemplate plain(Pool pool, List<Member> members, List<Listener> listeners) {
-        List<ServicePort> ports =
-                listeners.stream().map(ServicePort::of).distinct().toList();
-        boolean untranslated = ports.size() > 1
-                && listeners.stream().allMatch(one -> one.getPortLast() != 0 || one.getMemberPort() == one.getPort());
+    /** The record decides whether the port of a TCP check matters. */
+    private static PortMap canonical(Site site, ServiceParts record) {
+        Pool pool = site.getPools(0);
+        Pool complete = pool.toBuilder().setService(record).setMonitor(MonitorDefaults.fill(pool.getMonitor())).build();
+        PortMap map = PortMap.of(PoolPorts.of(complete, site.getListenersList(), List.of(), site.getMembersList().stream().map(PoolPorts::port)), site.getMembersList());
+        return new PortMap(map.ports(), map.members(), PoolPorts.withCheckedPort(pool, map.pool().getMonitor().getPort()));
+    }
+
+    /** Returns the definitions that may have these ports, the shorter first. */
+    private static Stream<ServiceTemplate> definitions(PortMap map, List<Listener> listeners) {
         Listener listener = ServiceObjects.settings(listeners).toBuilder()
-                .setName(pool.getName())
-                .setMemberPort(untranslated ? 0 : listeners.getFirst().getMemberPort())
+                .setName(map.pool().getName())
+                .clearMemberPort()
                 .clearPool()
                 .clearProtocol()
                 .build();
         List<Protocol> protocols = listeners.stream()
                 .map(one -> one.getProtocolValue() == 0 ? Protocol.PROTOCOL_TCP : one.getProtocol())
                 .toList();
-        var bare = new ServiceTemplate(listener, ports, protocols, pool, List.of());
-        IntPredicate implied = port -> untranslated
-                || (port == bare.defaultMemberPort() && (ports.size() == 1 || listener.getMemberPort() != 0));
-        return new ServiceTemplate(listener, ports, protocols, foldPool(bare), foldMembers(bare, members, implied));
+        List<ServicePort> untranslated = map.ports().stream()
+                .map(port -> port.target() == port.first() ? port.to(0) : port)
+                .toList();
+        return Stream.of(untranslated, map.ports())
+                .map(ports -> new ServiceTemplate(listener, ports, protocols, map.pool(), List.of()))
+                .map(bare -> new ServiceTemplate(listener, bare.ports(), protocols, foldPool(bare), foldMembers(bare, map.members())));
     }
 
-    /** Returns true if a new service with this definition has the same targets and checks. Only an existing one keeps its members' ports. */
-    private static boolean recreates(ServiceTemplate service, Pool recorded, PortMap existing) {
-        Site fresh = service.expand();
-        PortMap created = PortMap.of(
-                fresh.getPools(0).toBuilder().setService(recorded.getService()).build(),
-                fresh.getMembersList(),
-                fresh.getListenersList());
-        return created.pool().getMonitor().getPort()
-                == existing.pool().getMonitor().getPort();
-    }
-
-    private static boolean expandsTo(ServiceTemplate service, Site objects) {
+    private static boolean expandsTo(ServiceTemplate service, Site objects, Function<Site, PortMap> ports) {
+        Site.Builder expanded;
         try {
-            return ObjectDefaults.remove(ServiceContinuity.keep(service.expand(), objects))
-                    .equals(ObjectDefaults.remove(objects));
+            expanded = service.expand().toBuilder();
         } catch (InvalidServiceException _) {
             return false;
         }
+        ServiceContinuity.keepNames(expanded.getListenersBuilderList(), objects.getListenersList());
+        Site fresh = ObjectDefaults.remove(expanded.build());
+        Site stored = ObjectDefaults.remove(objects);
+        return ports.apply(fresh).equals(ports.apply(stored)) && withoutTargets(fresh).equals(withoutTargets(stored));
+    }
+
+    private static List<Listener> withoutTargets(Site site) {
+        return site.getListenersList().stream().map(listener -> listener.toBuilder().clearMemberPort().build()).toList();
     }
 
     private static Pool foldPool(ServiceTemplate bare) {
@@ -127,7 +119,7 @@ final class ServiceFolding {
         return pool.getMonitor().getSerializedSize() == 0 ? pool.clearMonitor().build() : pool.build();
     }
 
-    private static List<Member> foldMembers(ServiceTemplate bare, List<Member> members, IntPredicate impliedPort) {
+    private static List<Member> foldMembers(ServiceTemplate bare, List<Member> members) {
         List<HostAndPort> endpoints = members.stream()
                 .map(member -> HostAndPort.parse(member.getAddress()))
                 .toList();
@@ -138,7 +130,7 @@ final class ServiceFolding {
             if (member.getName().equals(defaultNames.get(index))) {
                 member.clearName();
             }
-            if (impliedPort.test(endpoints.get(index).port())) {
+            if (bare.ports().size() == 1 && endpoints.get(index).port() == bare.defaultMemberPort()) {
                 member.setAddress(endpoints.get(index).host());
             }
             bare.listener().getLabelsMap().forEach((key, value) -> {

@@ -375,6 +375,7 @@ final class ServiceReader {
                 errors.add(lines.getOrDefault(key, line), path + "." + key, message);
             }
             case PROTOCOL -> errors.add(lines.getOrDefault("protocol", line), path + ".protocol", message);
+            case CHECKED_PORT -> errors.add(lines.getOrDefault("monitor", line), path + ".monitor.port", message);
             case MONITOR ->
                 errors.add(
                         lines.getOrDefault("monitor", lines.getOrDefault("protocol", line)),

@@ -1,5 +1,6 @@
 package io.quorumlb.client.manifest;
 
+import io.quorumlb.node.api.config.ServiceCompletion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -77,7 +78,7 @@ class MinimalManifestTest {
         var now = new MonotonicTime(0);
         var step = new StepContext(NodeState.initial(settings, now), now);
         step.setLog(step.log().with(1, cluster));
-        return ManifestPlanner.plan(request.build(), step.state()).plan();
+        return ManifestPlanner.plan(ServiceCompletion.complete(request.build(), step.state()), step.state()).plan();
     }
 
     private static ClusterState apply(ClusterState cluster, Site site) {
@@ -216,13 +217,7 @@ class MinimalManifestTest {
             Listener.Builder listener = export.getListenersCount() == 0
                     ? Listener.newBuilder().setPort(8080)
                     : export.getListeners(choices.nextInt(export.getListenersCount())).toBuilder();
-            // A pool without members accepts the other family if all its listeners are in port pools; a rebuild does
-            // not.
-            boolean ipv6 = export.getListenersList().stream()
-                    .filter(other -> other.getPool().equals(pool.getName()))
-                    .map(other -> other.getVip().contains(":"))
-                    .findFirst()
-                    .orElse(choices.nextInt(4) == 0);
+            boolean ipv6 = choices.nextInt(4) == 0;
             listener.setName(pool.getName())
                     .setPool(pool.getName())
                     .setVip((ipv6 ? "2001:db8:1::" : "203.0.113.") + choices.nextInt(10, 99))

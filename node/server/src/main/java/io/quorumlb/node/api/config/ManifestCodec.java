@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.consensus.machine.command.Command.CreateListener;
 import io.quorumlb.consensus.machine.command.Command.CreateMember;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -227,7 +228,7 @@ public final class ManifestCodec {
     public static ExportResponse export(ClusterState cluster, ExportRequest request) {
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
         return ExportResponse.newBuilder()
-                .setSite(toWire(select(cluster.model(), selector)))
+                .setSite(new ServiceTargets(cluster.model()).show(toWire(select(cluster.model(), selector))))
                 .setRevision(cluster.revision())
                 .build();
     }

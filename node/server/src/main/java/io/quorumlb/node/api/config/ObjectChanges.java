@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.node.api.pool.ServiceTargets;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.manifest.Manifest;
 import io.quorumlb.consensus.manifest.ManifestPlan;
@@ -23,8 +24,8 @@ final class ObjectChanges {
     private final SortedMap<String, Message> after;
 
     private ObjectChanges(Model before, Model after) {
-        this.before = objects(ManifestCodec.toWire(Manifest.changedSince(after, before)));
-        this.after = objects(ManifestCodec.toWire(Manifest.changedSince(before, after)));
+        this.before = objects(ManifestCodec.toWire(Manifest.changedSince(after, before)), new ServiceTargets(before));
+        this.after = objects(ManifestCodec.toWire(Manifest.changedSince(before, after)), new ServiceTargets(after));
     }
 
     /** Returns the changes in the order of application. */
@@ -50,13 +51,13 @@ final class ObjectChanges {
                         });
     }
 
-    private static SortedMap<String, Message> objects(Site site) {
+    private static SortedMap<String, Message> objects(Site site, ServiceTargets targets) {
         SortedMap<String, Message> objects = new TreeMap<>();
         site.getSegmentsList().forEach(object -> objects.put(key(ObjectKind.SEGMENT, object.getName()), object));
         site.getPoolsList().forEach(object -> objects.put(key(ObjectKind.POOL, object.getName()), object));
         site.getMembersList()
                 .forEach(object ->
-                        objects.put(key(ObjectKind.MEMBER, object.getPool() + "/" + object.getName()), object));
+                        objects.put(key(ObjectKind.MEMBER, object.getPool() + "/" + object.getName()), targets.show(object)));
         site.getListenersList().forEach(object -> objects.put(key(ObjectKind.LISTENER, object.getName()), object));
         site.getLoadBalancersList()
                 .forEach(object -> objects.put(key(ObjectKind.LOAD_BALANCER, object.getName()), object));

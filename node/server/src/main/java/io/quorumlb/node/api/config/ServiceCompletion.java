@@ -1,5 +1,8 @@
 package io.quorumlb.node.api.config;
 
+import java.util.TreeSet;
+import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
@@ -24,22 +27,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Completes expanded services from the cluster's state: the addresses of nodes, the objects that stay, and their record. */
-final class ServiceCompletion {
+public final class ServiceCompletion {
     private ServiceCompletion() {}
 
-    static ApplyRequest complete(ApplyRequest request, NodeState state) {
+    /** Returns the request with its services as the cluster stores them. */
+    public static ApplyRequest complete(ApplyRequest request, NodeState state) {
         Model model = state.cluster().model();
         Site site = withNodeAddresses(request.getSite(), state);
-        if (request.hasServiceDefaults()) {
-            Set<String> services = Set.copyOf(request.getServiceDefaults().getServicesList());
-            site = withExistingObjects(site, request, state.cluster());
-            // The caller did not write a name such as web.443, and may not know that another service has it.
-            site.getListenersList().stream()
-                    .filter(listener -> !request.getPrune() && services.contains(listener.getPool()))
-                    .filter(listener -> listener.getName()
-                            .startsWith(listener.getPool() + ServiceNames.PORT_SEPARATOR + listener.getPort()))
-                    .forEach(listener -> requireOwnName(listener, model));
-        }
+        Set<String> services = Set.copyOf(request.getServiceDefaults().getServicesList());
+        site = withExistingObjects(site, request, state.cluster());
+        // The caller did not write a name such as web.443, and may not know that another service has it.
+        site.getListenersList().stream()
+                .filter(listener -> !request.getPrune() && services.contains(listener.getPool()))
+                .filter(listener -> listener.getName()
+                        .startsWith(listener.getPool() + ServiceNames.PORT_SEPARATOR + listener.getPort()))
+                .forEach(listener -> requireOwnName(listener, model));
         return request.toBuilder().setSite(site).build();
     }
 
@@ -61,33 +63,18 @@ final class ServiceCompletion {
     private static Site withExistingObjects(Site given, ApplyRequest request, ClusterState cluster) {
         Site.Builder site = given.toBuilder();
         Map<String, List<Listener.Builder>> listeners = site.getListenersBuilderList().stream()
-                .filter(listener -> ServiceNames.isListenerOf(listener.getName(), listener.getPool()))
                 .collect(Collectors.groupingBy(Listener.Builder::getPool));
         Map<String, List<Member.Builder>> members =
                 site.getMembersBuilderList().stream().collect(Collectors.groupingBy(Member.Builder::getPool));
-        Set<String> services = Set.copyOf(request.getServiceDefaults().getServicesList());
-        var records = new ServiceRecords(cluster, request);
-        for (Pool.Builder pool : site.getPoolsBuilderList()) {
-            if (!services.contains(pool.getName())) {
-                continue;
-            }
+        Map<String, Pool.Builder> pools = new LinkedHashMap<>();
+        site.getPoolsBuilderList().forEach(pool -> pools.putIfAbsent(pool.getName(), pool));
+        Set<String> names = new LinkedHashSet<>(pools.keySet());
+        names.addAll(new TreeSet<>(listeners.keySet()));
+        names.addAll(new TreeSet<>(members.keySet()));
+        var declarations = new ServiceDeclarations(cluster, request);
+        for (String name : names) {
             RoleThreads.throwIfCancelled();
-            List<Listener.Builder> ownListeners = listeners.getOrDefault(pool.getName(), List.of());
-            List<Member.Builder> ownMembers = members.getOrDefault(pool.getName(), List.of());
-            Site.Builder desired = Site.newBuilder().addPools(pool.build());
-            ownListeners.forEach(listener -> desired.addListeners(listener.build()));
-            ownMembers.forEach(member -> desired.addMembers(member.build()));
-            Optional<Site> current =
-                    StoredService.ofPool(cluster, pool.getName()).map(StoredService::withOutgoing);
-            Site kept = current.map(objects -> ServiceContinuity.keep(desired.build(), objects))
-                    .orElseGet(desired::build);
-            pool.clear().mergeFrom(records.complete(kept, current));
-            for (int index = 0; index < ownListeners.size(); index++) {
-                ownListeners.get(index).clear().mergeFrom(kept.getListeners(index));
-            }
-            for (int index = 0; index < ownMembers.size(); index++) {
-                ownMembers.get(index).setAddress(kept.getMembers(index).getAddress());
-            }
+            declarations.complete(name, new ServiceDeclarations.Given(Optional.ofNullable(pools.get(name)), members.getOrDefault(name, List.of()), listeners.getOrDefault(name, List.of())));
         }
         return site.build();
     }

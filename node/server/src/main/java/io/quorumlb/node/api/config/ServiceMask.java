@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.service.PoolPorts;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.util.FieldMaskUtil;
 import io.quorumlb.consensus.field.PoolFields;
@@ -106,34 +107,34 @@ final class ServiceMask {
                 merged,
                 REPLACE);
         mergePool(merged.getPoolBuilder());
-        keepTargets(merged, objects);
+        keepTargets(merged, current, objects);
         return merged.clearLabels().putAllLabels(labels(current.getLabelsMap())).build();
     }
 
     /** A definition writes a common target behind the members. It must not spread to other ports, nor end with those members. */
-    private void keepTargets(ServiceConfig.Builder merged, Site objects) {
+    private void keepTargets(ServiceConfig.Builder merged, ServiceConfig current, Site objects) {
         List<Listener> listeners = objects.getListenersList();
-        List<Integer> targets = listeners.stream()
-                .filter(ServiceContinuity::isSinglePort)
-                .map(Listener::getMemberPort)
-                .distinct()
-                .toList();
-        boolean mapped = !targets.isEmpty() && !targets.contains(0) && !paths.contains("listener.member_port");
-        if (paths.contains("members")) {
+        var stored = PoolPorts.of(objects.getPools(0), listeners, List.of(), objects.getMembersList().stream().map(PoolPorts::port));
+        int common = PoolPorts.commonPort(current.getMembersList());
+        if (paths.contains("listener.member_port") && !paths.contains("vip") && stored.isUniform()) {
+            if (!stored.hasOneTarget() && merged.getListener().getMemberPort() != 0) {
+                throw ApiErrors.invalidInState(
+                        "service.listener.member_port",
+                        "service.listener.member_port would replace the targets of all ports in %s: name each target in vip instead".formatted(current.getVip()));
+            }
+            if (merged.getListener().getMemberPort() != 0 && !paths.contains("members")) {
+                removeMemberPorts(merged);
+            }
+        } else if (paths.contains("members")) {
             merged.setImpliedMemberPort(values.getImpliedMemberPort());
             // ListMembers shows each server with the target of only one port.
-            int listed = targets.size() > 1 ? ServiceContinuity.usualPort(objects.getMembersList()) : 0;
-            if (mapped
-                    && !paths.contains("vip")
-                    && merged.getMembersList().stream()
-                            .map(ServiceContinuity::port)
-                            .allMatch(port -> port == 0 || port == listed)) {
-                removeMemberPorts(merged);
-                merged.setVip(PortMap.vip(listeners.getFirst(), PortMap.written(listeners)));
+            int listed = stored.isUniform() && !stored.hasOneTarget() ? stored.shownPort() : 0;
+            if (stored.isUniform() && !paths.contains("vip")
+                    && merged.getMembersList().stream().map(PoolPorts::port).allMatch(port -> port == 0 || port == listed)) {
+                List<Member> members = merged.getMembersList().stream().map(member -> PoolPorts.port(member) == common ? member : PoolPorts.withPort(member, common)).toList();
+                merged.clearMembers().addAllMembers(members);
             }
-        } else if (mapped
-                && paths.contains("vip")
-                && (targets.size() > 1 || namesTarget(merged.getVip(), targets.getFirst()))) {
+        } else if (paths.contains("vip") && common != 0 && namesTarget(merged.getVip())) {
             removeMemberPorts(merged);
         }
     }
@@ -142,12 +143,12 @@ final class ServiceMask {
         List<Member> members = config.getMembersList();
         config.clearMembers()
                 .addAllMembers(members.stream()
-                        .map(member -> ServiceContinuity.port(member) == 0 ? member : PortMap.withPort(member, 0))
+                        .map(member -> PoolPorts.port(member) == 0 ? member : PoolPorts.withPort(member, 0))
                         .toList());
     }
 
-    private static boolean namesTarget(String vip, int target) {
-        return vip.substring(vip.indexOf(']') + 1).matches(".*[:,] *[0-9]+ *: *%d *(,.*)?".formatted(target));
+    private static boolean namesTarget(String vip) {
+        return vip.substring(vip.indexOf(']') + 1).matches(".*[:,] *[0-9]+ *: *[0-9]+.*");
     }
 
     private void mergePool(Pool.Builder pool) {
@@ -181,12 +182,6 @@ final class ServiceMask {
         Pool.Builder pool = expanded.getPools(0).toBuilder()
                 .clearLabels()
                 .putAllLabels(labels(current.getPools(0).getLabelsMap()));
-        boolean setsCheckedPort = paths.contains("pool.monitor") || paths.contains("pool.monitor.port");
-        if (!setsCheckedPort && changesObjects()) {
-            pool.setMonitor(ServiceContinuity.followTarget(expanded, current));
-        } else if (!setsCheckedPort && !paths.contains("pool.monitor.type")) {
-            pool.getMonitorBuilder().setPort(current.getPools(0).getMonitor().getPort());
-        }
         Site.Builder site = Site.newBuilder().addPools(pool);
         Map<String, Listener> existing =
                 current.getListenersList().stream().collect(Collectors.toMap(Listener::getName, it -> it));

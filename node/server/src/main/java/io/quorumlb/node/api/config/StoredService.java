@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.service.PoolPorts;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.machine.state.ServiceRevisions;
@@ -78,7 +79,7 @@ record StoredService(ClusterState cluster, Pool pool, List<Listener> listeners) 
     /** Returns the definition from which UpdateService builds these objects. The service must have a listener. */
     ServiceConfig config(String name) {
         Site objects = objects();
-        PortMap ports = PortMap.of(objects.getPools(0), objects.getMembersList(), listeners);
+        PortMap ports = PortMap.of(PoolPorts.of(objects.getPools(0), listeners, List.of(), objects.getMembersList().stream().map(PoolPorts::port)), objects.getMembersList());
         Listener first = ServiceObjects.settings(listeners);
         var settings = ports.pool().toBuilder()
                 .clearId()

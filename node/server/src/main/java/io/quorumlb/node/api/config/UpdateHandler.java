@@ -1,5 +1,6 @@
 package io.quorumlb.node.api.config;
 
+import io.quorumlb.node.api.pool.ServiceTargets;
 import com.google.protobuf.Message;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.field.MemberFields;
@@ -49,11 +50,9 @@ final class UpdateHandler {
                 Commands.requireName("pool.name", request.getPool().getName()));
         var merged = ModelCodec.toWire(pool).toBuilder();
         mask.mergeInto(merged);
-        merged.setMonitor(RequestDefaults.fill(ProbeSecrets.resolveMasks(
-                "pool.monitor",
-                merged.getMonitor(),
-                pool.name(),
-                state.cluster().model())));
+        Model model = state.cluster().model();
+        var monitor = RequestDefaults.fill(ProbeSecrets.resolveMasks("pool.monitor", merged.getMonitor(), pool.name(), model));
+        merged.setMonitor(new ServiceTargets(model).store(pool.name(), monitor));
         var update = new Command.UpdatePool(
                 pool.name(), validatedMerge("pool", () -> PoolCodec.patch(merged, mask.wholeFields())));
         ConfigChange change = context.simulate(command(context, update, update.split()));

@@ -121,7 +121,7 @@ public final class ExplainHandler {
 
     private ExplainMemberResponse.Builder explain() {
         response.setAnsweredBy(state.settings().self().value())
-                .setMember(ModelCodec.toWire(member, state.cluster().model()));
+                .setMember(new ServiceTargets(state.cluster().model()).show(member));
         addForwarding();
         addDecision();
         addHistory();

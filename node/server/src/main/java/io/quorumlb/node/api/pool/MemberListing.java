@@ -39,6 +39,7 @@ public final class MemberListing {
     private final ClusterState cluster;
     private final Model model;
     private final MonotonicTime now;
+    private final ServiceTargets targets;
     private final Map<Integer, Table> tables = new HashMap<>();
 
     /** By the ID of a configured pool, the copies of each member in its port pools. */
@@ -52,6 +53,7 @@ public final class MemberListing {
         this.cluster = state.cluster();
         this.model = cluster.model();
         this.now = now;
+        this.targets = new ServiceTargets(model);
     }
 
     /** Returns the requested page. A server counts as troubled, or as still having traffic, if it is so on any port. */
@@ -138,7 +140,7 @@ public final class MemberListing {
         Table table = tables.computeIfAbsent(member.poolId(), this::table);
         int weight = table.weights().getOrDefault(member.id(), 0);
         return optionalFields(state, member, now)
-                .setMember(ModelCodec.toWire(member, model))
+                .setMember(targets.show(member))
                 .setEffectiveWeight(weight)
                 .setSlots(table.slots().getOrDefault(member.id(), 0))
                 .setKeepsConnections(ConnectionRetention.keepsAfterFailure(cluster, member))
