@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from balancers import Balancer, Keepalived, Quorumlb, link_of, unplugged, wait_until
+from balancers import Balancer, Keepalived, Quorumlb, link_of, succeeds, unplugged, wait_until
 from failover import CLIENT, has_recovered
 from faults import KILLED_MEMBER, Fault, chaos, no_fault, standbys
 
@@ -69,10 +69,19 @@ class Case:
     results: list[Result] = field(default_factory=list)
 
 
+def has_all_servers(balancer: Balancer) -> bool:
+    """The repeated faults would keep the server out for minutes, as a flapping one."""
+    if has_recovered(balancer.target):
+        return True
+    for pool in ("web", "web6"):
+        succeeds("pool", "override", pool, "--guard", "flapping")
+    return False
+
+
 def measure(case: Case) -> Result:
     balancer = case.balancer
     owner = balancer.prepare(on_leader=False)
-    wait_until(f"{balancer.target} serves", lambda: has_recovered(balancer.target))
+    wait_until(f"{balancer.target} serves", lambda: has_all_servers(balancer))
     connect = [*CLIENT, "/opt/lab/connect", "--json", "--timeout", str(TIMEOUT_SECONDS), "--target", balancer.target,
                "--rate", str(case.rate), "--seconds", str(TRAFFIC_SECONDS)]
     with tempfile.TemporaryFile("w+") as output, case.event.earlier_fault(balancer, owner):

@@ -145,6 +145,7 @@ class BulkCommandsTest {
                 .forEach((path, connections) -> counters.addLeavingBuilder()
                         .setPool(path.split("/", 2)[0])
                         .setMember(path.split("/", 2)[1])
+                        .setMemberId(connections)
                         .setConnections(connections));
         try (var node = new FakeNode()
                 .answers(
@@ -172,10 +173,9 @@ class BulkCommandsTest {
                         GetCountersResponse.newBuilder().addNodes(counters).build());
             }
             node.answers("GetCounters", GetCountersResponse.getDefaultInstance());
-            // The fake returns the same counters for each of the three pools: 3 * (1 + 2 + 8).
             CommandResult.at(node, "member drain -l rack=7 --wait gone --timeout 10m")
                     .endsWith(ExitCode.SUCCESS)
-                    .prints("the selection has 33 connections")
+                    .prints("the selection has 11 connections")
                     .prints("the selection has received no packets for 30 s");
         }
     }

@@ -167,7 +167,7 @@ public final class ServiceCreate implements SessionCommand {
                         case VIP, PORTS -> "VIP: " + e.getMessage();
                         case PROTOCOL -> "--protocol: " + e.getMessage();
                         case MEMBER -> "MEMBER: " + e.getMessage();
-case CHECKED_PORT -> "--probe-port: " + e.getMessage();
+                        case CHECKED_PORT -> "--probe-port: " + e.getMessage();
                         case MONITOR ->
                             e.getMessage() + ": send a request with --payload TEXT, or check a TCP port of the members"
                                     + " with --monitor tcp or --probe-port PORT";

@@ -1,16 +1,6 @@
 package io.quorumlb.lbctl.service;
 
-import io.quorumlb.proto.v1.UpdateServiceResponse;
-import io.quorumlb.proto.v1.UpdateServiceRequest;
-import io.quorumlb.proto.v1.ServiceConfig;
-import io.quorumlb.proto.v1.GetServiceResponse;
-import io.quorumlb.proto.v1.GetServiceRequest;
-import io.quorumlb.proto.v1.ApplyResponse;
 import com.google.protobuf.MessageOrBuilder;
-import java.util.regex.Pattern;
-import io.quorumlb.service.PortMap;
-import java.util.stream.Stream;
-import io.quorumlb.service.PoolPorts;
 import io.quorumlb.lbctl.listener.ServiceFilter;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.HostPort;
@@ -23,20 +13,29 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.ApplyRequest;
+import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.ExportRequest;
 import io.quorumlb.proto.v1.ExportResponse;
+import io.quorumlb.proto.v1.GetServiceRequest;
+import io.quorumlb.proto.v1.GetServiceResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PrefixList;
+import io.quorumlb.proto.v1.ServiceConfig;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.proto.v1.UpdateServiceRequest;
+import io.quorumlb.proto.v1.UpdateServiceResponse;
 import io.quorumlb.proto.v1.WriteOptions;
 import io.quorumlb.service.InlineLists;
-import io.quorumlb.service.ServiceContinuity;
+import io.quorumlb.service.PoolPorts;
+import io.quorumlb.service.PortMap;
 import io.quorumlb.service.ServiceObjects;
 import io.quorumlb.service.ServicePort;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -64,7 +63,8 @@ public final class ServiceSet implements WriteCommand {
     @Option(
             names = "--vip",
             paramLabel = "VIP[:PORTS]",
-            description = "New address, and optionally all ports and targets, as in 'service create'. A single port that only gets another number keeps its target. Connections to an old address or port end.")
+            description =
+                    "New address, and optionally all ports and targets, as in 'service create'. A single port that only gets another number keeps its target. Connections to an old address or port end.")
     private Optional<String> vip = Optional.empty();
 
     @Option(
@@ -100,7 +100,7 @@ public final class ServiceSet implements WriteCommand {
         return session.change(stub -> stub.export(ExportRequest.getDefaultInstance()), current -> {
             if (changesPortList(ServiceFilter.listeners(current.getSite(), name))) {
                 UpdateServiceRequest update = portsRequest(session);
- return stub -> applied(stub.updateService(update));
+                return stub -> applied(stub.updateService(update));
             }
             ApplyRequest request = request(current, session);
             return stub -> stub.apply(request);
@@ -109,7 +109,14 @@ public final class ServiceSet implements WriteCommand {
 
     /** Returns false if the service keeps its ports, or only the number of its single port changes. */
     private boolean changesPortList(List<Listener> listeners) {
-        return vip.filter(text -> singleAddress().map(address -> address.port() != 0 && listeners.stream().map(ServicePort::of).distinct().count() > 1).orElse(true))
+        return vip.filter(text -> singleAddress()
+                        .map(address -> address.port() != 0
+                                && listeners.stream()
+                                                .map(ServicePort::of)
+                                                .distinct()
+                                                .count()
+                                        > 1)
+                        .orElse(true))
                 .isPresent();
     }
 
@@ -120,27 +127,40 @@ public final class ServiceSet implements WriteCommand {
 
     /** The node expands the ports, as it does for a manifest. */
     private UpdateServiceRequest portsRequest(Session session) {
-        GetServiceResponse current = session.query(stub -> stub.getService(GetServiceRequest.newBuilder().setName(name).build()));
+        GetServiceResponse current = session.query(stub ->
+                stub.getService(GetServiceRequest.newBuilder().setName(name).build()));
         ServiceConfig before = current.getService();
         ServiceConfig.Builder service = before.toBuilder()
                 .setVip(vip.orElseThrow())
-                .setListener(update(before.getListener()).toBuilder().clearVip().clearPort().clearLabels())
+                .setListener(update(before.getListener()).toBuilder()
+                        .clearVip()
+                        .clearPort()
+                        .clearLabels())
                 .clearLabels()
                 .putAllLabels(labels.applyTo(before.getLabelsMap()));
         poolOptions.applyTo(service.getPoolBuilder());
         if (service.getPool().hasService()) {
-            service.setCheckPorts(service.getPool().getService().getCheckPorts()).getPoolBuilder().clearService();
+            service.setCheckPorts(service.getPool().getService().getCheckPorts())
+                    .getPoolBuilder()
+                    .clearService();
         }
-        var request = UpdateServiceRequest.newBuilder().setService(service).setExpectedServiceRevision(current.getServiceRevision());
+        var request = UpdateServiceRequest.newBuilder()
+                .setService(service)
+                .setExpectedServiceRevision(current.getServiceRevision());
         request.getUpdateMaskBuilder()
                 .addPaths("vip")
                 .addAllPaths(changedFields("pool.", before.getPool(), service.getPool()))
                 .addAllPaths(changedFields("listener.", before.getListener(), service.getListener()))
-                .addAllPaths(changedFields("", before, service.setVip(before.getVip()).setPool(before.getPool()).setListener(before.getListener())));
-return request.build();
-}
+                .addAllPaths(changedFields(
+                        "",
+                        before,
+                        service.setVip(before.getVip())
+                                .setPool(before.getPool())
+                                .setListener(before.getListener())));
+        return request.build();
+    }
 
-private static ApplyResponse applied(UpdateServiceResponse response) {
+    private static ApplyResponse applied(UpdateServiceResponse response) {
         return ApplyResponse.newBuilder()
                 .setRevision(response.getRevision())
                 .addAllChanges(response.getChangesList())
@@ -235,9 +255,13 @@ private static ApplyResponse applied(UpdateServiceResponse response) {
         if (probed == port || !PoolPorts.hasPort(pool.getMonitor())) {
             return;
         }
-        var ports = PoolPorts.of(pool.build(), listeners, List.of(), all.getMembersList().stream()
-                .filter(member -> member.getPool().equals(pool.getName()))
-                .map(PoolPorts::port));
+        var ports = PoolPorts.of(
+                pool.build(),
+                listeners,
+                List.of(),
+                all.getMembersList().stream()
+                        .filter(member -> member.getPool().equals(pool.getName()))
+                        .map(PoolPorts::port));
         boolean followsTraffic = listeners.stream().anyMatch(listener -> ports.target(listener) == ports.checked());
         boolean setByOption = all.getPoolsList().stream()
                 .anyMatch(old ->

@@ -31,6 +31,8 @@ final class CheckedPort {
                 .skip(1)
                 .filter(port -> port.first() == usual)
                 .findFirst()
-                .or(() -> ports.stream().filter(port -> foreign && port.first() >= HTTP).findFirst());
+                .or(() -> ports.stream()
+                        .filter(port -> foreign && port.first() >= HTTP)
+                        .findFirst());
     }
 }

@@ -55,7 +55,10 @@ public record PoolPorts(Pool pool, List<Listener> own, List<Listener> others, So
     }
 
     private boolean hasStaticMembers() {
-        return key() != 0 && !own.isEmpty() && !pool.hasDns() && pool.getFollow().isEmpty();
+        return key() != 0
+                && !own.isEmpty()
+                && !pool.hasDns()
+                && pool.getFollow().isEmpty();
     }
 
     boolean hasOneKey() {
@@ -155,7 +158,8 @@ public record PoolPorts(Pool pool, List<Listener> own, List<Listener> others, So
         if (!isUniform() || !usesOwnPort(listener)) {
             return listener;
         }
-        boolean implied = !hasLeftoverKeys() && defaultTarget(listener.getPort()).equals(OptionalInt.of(key()));
+        boolean implied =
+                !hasLeftoverKeys() && defaultTarget(listener.getPort()).equals(OptionalInt.of(key()));
         return implied ? listener : listener.toBuilder().setMemberPort(key()).build();
     }
 

@@ -1,14 +1,11 @@
 package io.quorumlb.service;
 
-import io.quorumlb.net.HostAndPort;
-import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -43,12 +40,16 @@ public record PortMap(List<ServicePort> ports, List<Member> members, Pool pool) 
                 .map(port -> oneTarget || port.target() == port.first() ? port.to(0) : port)
                 .toList();
         Pool pool = stored.withShownCheck();
-        if (pool.getMonitor().getPort() == 0 && !oneTarget && CheckedPort.doubt(pool.getMonitor(), ports).isPresent()) {
+        if (pool.getMonitor().getPort() == 0
+                && !oneTarget
+                && CheckedPort.doubt(pool.getMonitor(), ports).isPresent()) {
             pool = PoolPorts.withCheckedPort(pool, shown);
         }
         return new PortMap(
                 ports,
-                members.stream().map(member -> PoolPorts.withPort(member, oneTarget ? shown : 0)).toList(),
+                members.stream()
+                        .map(member -> PoolPorts.withPort(member, oneTarget ? shown : 0))
+                        .toList(),
                 pool);
     }
 

@@ -1,7 +1,7 @@
 package io.quorumlb.service;
 
-import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.net.HostAndPort;
+import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
@@ -35,8 +35,10 @@ public final class ServiceContinuity {
         this.keepsKeys = keepsKeys && declared.hasOneKey() && stored.key() != 0;
         members.stream()
                 .filter(member -> member.getAdmin() != AdminState.ADMIN_STATE_RETIRED)
-                .forEach(member -> keysByHost.merge(host(member), PoolPorts.port(member), (one, other) -> other == stored.key() ? other : one));
-        keysAreDeclared = !this.keepsKeys || members.stream().allMatch(member -> PoolPorts.port(member) == declared.key());
+                .forEach(member -> keysByHost.merge(
+                        host(member), PoolPorts.port(member), (one, other) -> other == stored.key() ? other : one));
+        keysAreDeclared =
+                !this.keepsKeys || members.stream().allMatch(member -> PoolPorts.port(member) == declared.key());
     }
 
     /**
@@ -45,7 +47,8 @@ public final class ServiceContinuity {
      * @param members the stored members, with the outgoing ones
      */
     public static ServiceContinuity of(PoolPorts declared, PoolPorts stored, List<Member> members) {
-        return new ServiceContinuity(declared, stored, members, declared.isUniform() && !onlyServersChange(declared, stored));
+        return new ServiceContinuity(
+                declared, stored, members, declared.isUniform() && !onlyServersChange(declared, stored));
     }
 
     /** Does the same for an edit that leaves the members alone. */

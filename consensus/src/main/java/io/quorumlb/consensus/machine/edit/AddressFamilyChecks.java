@@ -1,6 +1,5 @@
 package io.quorumlb.consensus.machine.edit;
 
-import io.quorumlb.feature.Feature;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.Rejections;
@@ -9,6 +8,7 @@ import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class AddressFamilyChecks {
     private AddressFamilyChecks(ConfigTransaction transaction, Model next) {
         this.next = next;
         this.touched = transaction.touched();
- joinsPortPools = transaction.before().supports(Feature.DECLARED_PORTS);
+        joinsPortPools = transaction.before().supports(Feature.DECLARED_PORTS);
     }
 
     static Optional<ValidationError> validate(ConfigTransaction transaction, Model next) {
@@ -69,7 +69,10 @@ final class AddressFamilyChecks {
 
     private List<Integer> reached(Listener listener) {
         List<Integer> pools = new ArrayList<>(List.of(listener.poolId()));
-        next.configuredPool(listener.poolId()).map(Pool::id).filter(id -> joinsPortPools && id != listener.poolId()).ifPresent(pools::add);
+        next.configuredPool(listener.poolId())
+                .map(Pool::id)
+                .filter(id -> joinsPortPools && id != listener.poolId())
+                .ifPresent(pools::add);
         next.fallbackOf(listener).map(Pool::id).ifPresent(pools::add);
         return pools;
     }

@@ -1,6 +1,5 @@
 package io.quorumlb.consensus.machine.edit;
 
-import java.util.Comparator;
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.BalanceMethod;
@@ -13,6 +12,7 @@ import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.net.Protocol;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -52,7 +52,7 @@ final class PortLayout {
      * @param checksOneTarget true to check even a single target, because the service has lost its other ports
      */
     PortLayout(Pool source, List<Member> members, List<Listener> listeners, boolean checksOneTarget, boolean declared) {
- this.declared = declared;
+        this.declared = declared;
         this.source = source;
         ports = ServicePorts.of(source, members);
         boolean checks = source.service().filter(ServiceParts::checkPorts).isPresent()
@@ -99,7 +99,9 @@ final class PortLayout {
         return isTcp(listener)
                 && targets.contains(target)
                 && target != OWN_PORT
-                && (declared ? !ports.tcpTargets(ofSource).isEmpty() : target != ports.common() && target != ports.checked())
+                && (declared
+                        ? !ports.tcpTargets(ofSource).isEmpty()
+                        : target != ports.common() && target != ports.checked())
                 && portPools < PORT_POOLS_MAX;
     }
 
@@ -108,16 +110,22 @@ final class PortLayout {
         SortedSet<Integer> own = ports.tcpTargets(served);
         HealthMonitor monitor = source.monitor();
         if (declared && !targets.isEmpty() && !own.isEmpty() && !own.contains(OWN_PORT) && onlyConnects(all)) {
-            int lowest = ports.tcpTargets(served.stream().filter(one -> isTcp(one) && target(one).isPresent())
-                    .sorted(Comparator.comparingInt(one -> one.traffic().ports().first())).limit(1).toList()).first();
+            int lowest = ports.tcpTargets(served.stream()
+                            .filter(one -> isTcp(one) && target(one).isPresent())
+                            .sorted(Comparator.comparingInt(
+                                    one -> one.traffic().ports().first()))
+                            .limit(1)
+                            .toList())
+                    .first();
             if (lowest != ports.checked()) {
                 monitor = monitor.withPort(lowest == ports.common() ? OptionalInt.empty() : OptionalInt.of(lowest));
             }
         }
         var checks = new ServicePorts(monitor, ports.common());
-        return source.withMonitor(monitor).withFurtherPorts(own.stream()
-                .filter(target -> targets.contains(target) && target != OWN_PORT && !checks.connectsTo(target))
-                .toList());
+        return source.withMonitor(monitor)
+                .withFurtherPorts(own.stream()
+                        .filter(target -> targets.contains(target) && target != OWN_PORT && !checks.connectsTo(target))
+                        .toList());
     }
 
     /** Returns a port pool with the settings of the source pool, and the checks for the listeners that it serves. */

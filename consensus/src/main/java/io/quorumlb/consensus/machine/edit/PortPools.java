@@ -193,10 +193,11 @@ final class PortPools {
                 source.withService(parts),
                 edited.presentMembersOf(source.id()),
                 own,
-                before.supports(Feature.INTERNAL_PORT_POOLS) && !before.supports(Feature.DECLARED_PORTS)
+                before.supports(Feature.INTERNAL_PORT_POOLS)
+                        && !before.supports(Feature.DECLARED_PORTS)
                         && edited.withPortPools(source).stream()
                                 .anyMatch(pool -> !pool.furtherPorts().isEmpty()),
- before.supports(Feature.DECLARED_PORTS));
+                before.supports(Feature.DECLARED_PORTS));
 
         all.stream()
                 .filter(listener -> !names.contains(listener.name()))

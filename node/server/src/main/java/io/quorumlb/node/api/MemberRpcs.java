@@ -1,12 +1,12 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.api.call.RoleThreads;
 import io.quorumlb.node.api.config.ConfigPlanner;
 import io.quorumlb.node.api.config.NamedMemberHandler;
 import io.quorumlb.node.api.pool.ExplainHandler;
 import io.quorumlb.node.api.pool.MemberListing;
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.api.request.MemberLabels;
@@ -113,7 +113,8 @@ record MemberRpcs(
 
     /** Waits for this node's state only if the plan depends on it, so that other requests are forwarded at once. */
     private WritePlan createMember(CreateMemberRequest request) throws InterruptedException {
-        Command.CreateMember given = new ServiceTargets(watch.current().cluster().model()).store(Commands.of(request));
+        Command.CreateMember given =
+                new ServiceTargets(watch.current().cluster().model()).store(Commands.of(request));
         boolean restricted = LinkCheck.restricts(watch.current(), given.member());
         NodeState state = restricted || given.segment().isEmpty() || MemberLabels.lacksTenantLabels(given.member())
                 ? rpcs.applied()

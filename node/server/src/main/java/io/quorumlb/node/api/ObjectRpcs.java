@@ -1,12 +1,12 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.node.api.call.ProbeSecrets;
 import io.quorumlb.node.api.config.ConfigPlanner;
 import io.quorumlb.node.api.pool.Listings;
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.LoadBalancerCommands;

@@ -1,6 +1,5 @@
 package io.quorumlb.node.api;
 
-import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -16,6 +15,7 @@ import io.quorumlb.node.api.pool.GuardHandler;
 import io.quorumlb.node.api.pool.GuardHoldsHandler;
 import io.quorumlb.node.api.pool.Listings;
 import io.quorumlb.node.api.pool.PromotionHandler;
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.api.pool.UpgradeHandler;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
@@ -79,7 +79,11 @@ record TableRpcs(
 
     private WritePlan setMonitor(SetHealthMonitorRequest given) throws InterruptedException {
         var targets = new ServiceTargets(watch.current().cluster().model());
-        SetHealthMonitorRequest request = given.hasMonitor() ? given.toBuilder().setMonitor(targets.store(given.getPool(), given.getMonitor())).build() : given;
+        SetHealthMonitorRequest request = given.hasMonitor()
+                ? given.toBuilder()
+                        .setMonitor(targets.store(given.getPool(), given.getMonitor()))
+                        .build()
+                : given;
         if (!MonitorSecrets.hasMask(request.getMonitor())) {
             return WritePlan.of(LinkChecks.require(watch.current(), Commands.of(request)));
         }

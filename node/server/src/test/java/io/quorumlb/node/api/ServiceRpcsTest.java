@@ -207,7 +207,7 @@ class ServiceRpcsTest {
 
         var read = (GetServiceResponse) call("GetService", "name: 'smtp'");
         assertEquals(
-                List.of("web", "10.20.0.51:25", "10.20.0.2:2525"),
+                List.of("web", "10.20.0.51:25:2525", "10.20.0.2:80"),
                 List.of(
                         read.getPool(),
                         read.getService().getVip(),
@@ -398,9 +398,21 @@ class ServiceRpcsTest {
     }
 
     @Test
+    void targetOfASeparateListenerIsNeverGuessed() {
+        call("CreateService", web("80", MEMBER));
+        assertFails(
+                Code.INVALID_ARGUMENT,
+                "name one with --member-port",
+                "CreateListener",
+                "listener {name: 'tls' pool: 'web' vip: '10.20.0.51' port: 443}");
+    }
+
+    @Test
     void listenerThatOnlyHasTheNameOfAPortIsNoPart() {
         call("CreateService", web("80", MEMBER));
-        call("CreateListener", "listener {name: 'web.8443' pool: 'web' vip: '10.20.0.50' port: 8443 member_port: 8443}");
+        call(
+                "CreateListener",
+                "listener {name: 'web.8443' pool: 'web' vip: '10.20.0.50' port: 8443 member_port: 8443}");
         assertEquals(List.of(), update("80"));
         call("DeleteService", "name: 'web'");
         assertEquals(List.of("web.8443:8443"), listeners());

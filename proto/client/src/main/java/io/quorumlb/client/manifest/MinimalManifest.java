@@ -1,9 +1,9 @@
 package io.quorumlb.client.manifest;
 
-import io.quorumlb.net.ServiceNames;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.SegmentChoice;
+import io.quorumlb.net.ServiceNames;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
@@ -131,7 +131,10 @@ public final class MinimalManifest {
     private static List<List<Listener>> candidates(Pool pool, List<Listener> ofPool) {
         String name = pool.getName();
         List<Listener> all = ServiceObjects.partsOf(pool, ofPool);
-        if (pool.hasService() && ofPool.stream().anyMatch(listener -> ServiceNames.isListenerOf(listener.getName(), name) && !all.contains(listener))) {
+        if (pool.hasService()
+                && ofPool.stream()
+                        .anyMatch(listener ->
+                                ServiceNames.isListenerOf(listener.getName(), name) && !all.contains(listener))) {
             // Beside a service in the short form, a listener with such a name would become one of its ports.
             return List.of();
         }

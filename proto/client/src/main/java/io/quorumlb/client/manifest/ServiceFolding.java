@@ -1,7 +1,5 @@
 package io.quorumlb.client.manifest;
 
-import java.util.function.Function;
-import io.quorumlb.service.PoolPorts;
 import io.quorumlb.net.HostAndPort;
 import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.Listener;
@@ -12,6 +10,7 @@ import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ServiceParts;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.service.InvalidServiceException;
+import io.quorumlb.service.PoolPorts;
 import io.quorumlb.service.PortMap;
 import io.quorumlb.service.ServiceContinuity;
 import io.quorumlb.service.ServiceObjects;
@@ -20,7 +19,7 @@ import io.quorumlb.service.ServiceTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The inverse of {@link ServiceTemplate#expand}. */
@@ -40,7 +39,11 @@ final class ServiceFolding {
                         .setService(ServiceParts.getDefaultInstance())
                         .build()
                 : recorded.toBuilder().clearService().build();
-        Site objects = Site.newBuilder().addPools(pool).addAllMembers(members).addAllListeners(listeners).build();
+        Site objects = Site.newBuilder()
+                .addPools(pool)
+                .addAllMembers(members)
+                .addAllListeners(listeners)
+                .build();
         // Only in a recorded service can a member's port be left from earlier edits.
         Function<Site, PortMap> canonical = site -> canonical(site, recorded.getService());
         Function<Site, PortMap> compared = recorded.hasService() ? canonical : ServiceFolding::literal;
@@ -57,9 +60,21 @@ final class ServiceFolding {
     /** The record decides whether the port of a TCP check matters. */
     private static PortMap canonical(Site site, ServiceParts record) {
         Pool pool = site.getPools(0);
-        Pool complete = pool.toBuilder().setService(record).setMonitor(MonitorDefaults.fill(pool.getMonitor())).build();
-        PortMap map = PortMap.of(PoolPorts.of(complete, site.getListenersList(), List.of(), site.getMembersList().stream().map(PoolPorts::port)), site.getMembersList());
-        return new PortMap(map.ports(), map.members(), PoolPorts.withCheckedPort(pool, map.pool().getMonitor().getPort()));
+        Pool complete = pool.toBuilder()
+                .setService(record)
+                .setMonitor(MonitorDefaults.fill(pool.getMonitor()))
+                .build();
+        PortMap map = PortMap.of(
+                PoolPorts.of(
+                        complete,
+                        site.getListenersList(),
+                        List.of(),
+                        site.getMembersList().stream().map(PoolPorts::port)),
+                site.getMembersList());
+        return new PortMap(
+                map.ports(),
+                map.members(),
+                PoolPorts.withCheckedPort(pool, map.pool().getMonitor().getPort()));
     }
 
     /** Returns the definitions that may have these ports, the shorter first. */
@@ -78,7 +93,8 @@ final class ServiceFolding {
                 .toList();
         return Stream.of(untranslated, map.ports())
                 .map(ports -> new ServiceTemplate(listener, ports, protocols, map.pool(), List.of()))
-                .map(bare -> new ServiceTemplate(listener, bare.ports(), protocols, foldPool(bare), foldMembers(bare, map.members())));
+                .map(bare -> new ServiceTemplate(
+                        listener, bare.ports(), protocols, foldPool(bare), foldMembers(bare, map.members())));
     }
 
     private static boolean expandsTo(ServiceTemplate service, Site objects, Function<Site, PortMap> ports) {
@@ -91,11 +107,14 @@ final class ServiceFolding {
         ServiceContinuity.keepNames(expanded.getListenersBuilderList(), objects.getListenersList());
         Site fresh = ObjectDefaults.remove(expanded.build());
         Site stored = ObjectDefaults.remove(objects);
-        return ports.apply(fresh).equals(ports.apply(stored)) && withoutTargets(fresh).equals(withoutTargets(stored));
+        return ports.apply(fresh).equals(ports.apply(stored))
+                && withoutTargets(fresh).equals(withoutTargets(stored));
     }
 
     private static List<Listener> withoutTargets(Site site) {
-        return site.getListenersList().stream().map(listener -> listener.toBuilder().clearMemberPort().build()).toList();
+        return site.getListenersList().stream()
+                .map(listener -> listener.toBuilder().clearMemberPort().build())
+                .toList();
     }
 
     private static Pool foldPool(ServiceTemplate bare) {

@@ -1,6 +1,5 @@
 package io.quorumlb.client.manifest;
 
-import io.quorumlb.node.api.config.ServiceCompletion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,6 +22,7 @@ import io.quorumlb.net.SecretHeaders;
 import io.quorumlb.net.SecretSteps;
 import io.quorumlb.node.api.config.ManifestCodec;
 import io.quorumlb.node.api.config.ManifestPlanner;
+import io.quorumlb.node.api.config.ServiceCompletion;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
@@ -78,7 +78,8 @@ class MinimalManifestTest {
         var now = new MonotonicTime(0);
         var step = new StepContext(NodeState.initial(settings, now), now);
         step.setLog(step.log().with(1, cluster));
-        return ManifestPlanner.plan(ServiceCompletion.complete(request.build(), step.state()), step.state()).plan();
+        return ManifestPlanner.plan(ServiceCompletion.complete(request.build(), step.state()), step.state())
+                .plan();
     }
 
     private static ClusterState apply(ClusterState cluster, Site site) {

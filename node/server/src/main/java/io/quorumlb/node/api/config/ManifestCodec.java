@@ -1,6 +1,5 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.consensus.machine.command.Command.CreateListener;
 import io.quorumlb.consensus.machine.command.Command.CreateMember;
 import io.quorumlb.consensus.machine.state.ClusterState;
@@ -20,6 +19,7 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.LoadBalancerCommands;

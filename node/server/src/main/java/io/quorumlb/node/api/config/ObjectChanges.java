@@ -1,6 +1,5 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.node.api.pool.ServiceTargets;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.manifest.Manifest;
 import io.quorumlb.consensus.manifest.ManifestPlan;
@@ -8,6 +7,7 @@ import io.quorumlb.consensus.manifest.PlannedChange;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.wire.FieldChanges;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.FieldChange;
@@ -56,8 +56,8 @@ final class ObjectChanges {
         site.getSegmentsList().forEach(object -> objects.put(key(ObjectKind.SEGMENT, object.getName()), object));
         site.getPoolsList().forEach(object -> objects.put(key(ObjectKind.POOL, object.getName()), object));
         site.getMembersList()
-                .forEach(object ->
-                        objects.put(key(ObjectKind.MEMBER, object.getPool() + "/" + object.getName()), targets.show(object)));
+                .forEach(object -> objects.put(
+                        key(ObjectKind.MEMBER, object.getPool() + "/" + object.getName()), targets.show(object)));
         site.getListenersList().forEach(object -> objects.put(key(ObjectKind.LISTENER, object.getName()), object));
         site.getLoadBalancersList()
                 .forEach(object -> objects.put(key(ObjectKind.LOAD_BALANCER, object.getName()), object));

@@ -1,8 +1,5 @@
 package io.quorumlb.node.api.config;
 
-import java.util.TreeSet;
-import java.util.LinkedHashSet;
-import java.util.LinkedHashMap;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
@@ -19,11 +16,13 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.service.NodeAddresses;
-import io.quorumlb.service.ServiceContinuity;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Completes expanded services from the cluster's state: the addresses of nodes, the objects that stay, and their record. */
@@ -62,8 +61,8 @@ public final class ServiceCompletion {
     /** Completes each service separately, and keeps the order of the objects, to which errors refer. */
     private static Site withExistingObjects(Site given, ApplyRequest request, ClusterState cluster) {
         Site.Builder site = given.toBuilder();
-        Map<String, List<Listener.Builder>> listeners = site.getListenersBuilderList().stream()
-                .collect(Collectors.groupingBy(Listener.Builder::getPool));
+        Map<String, List<Listener.Builder>> listeners =
+                site.getListenersBuilderList().stream().collect(Collectors.groupingBy(Listener.Builder::getPool));
         Map<String, List<Member.Builder>> members =
                 site.getMembersBuilderList().stream().collect(Collectors.groupingBy(Member.Builder::getPool));
         Map<String, Pool.Builder> pools = new LinkedHashMap<>();
@@ -74,7 +73,12 @@ public final class ServiceCompletion {
         var declarations = new ServiceDeclarations(cluster, request);
         for (String name : names) {
             RoleThreads.throwIfCancelled();
-            declarations.complete(name, new ServiceDeclarations.Given(Optional.ofNullable(pools.get(name)), members.getOrDefault(name, List.of()), listeners.getOrDefault(name, List.of())));
+            declarations.complete(
+                    name,
+                    new ServiceDeclarations.Given(
+                            Optional.ofNullable(pools.get(name)),
+                            members.getOrDefault(name, List.of()),
+                            listeners.getOrDefault(name, List.of())));
         }
         return site.build();
     }

@@ -3,7 +3,6 @@ package io.quorumlb.node.api.config;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.net.ServiceNames;
 import io.quorumlb.node.api.pool.ServiceTargets;
-import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
@@ -42,20 +41,32 @@ final class ServiceDeclarations {
 
     /** Changes the given objects. Those of a pool that is no service stay as they are. */
     void complete(String name, Given given) {
-        Optional<StoredService> service = cluster.model().pool(name).filter(pool -> pool.service().isPresent() || shortForm.contains(name))
+        Optional<StoredService> service = cluster.model()
+                .pool(name)
+                .filter(pool -> pool.service().isPresent() || shortForm.contains(name))
                 .flatMap(_ -> StoredService.ofPool(cluster, name));
         if (shortForm.contains(name)) {
             given.pool().ifPresent(pool -> record(pool, given.listeners(), service));
         }
         Optional<PoolPorts> stored = service.map(found -> ServiceTargets.of(cluster.model(), found.pool()));
-        Pool pool = given.pool().map(Pool.Builder::build).or(() -> stored.map(PoolPorts::showPool)).orElse(null);
+        Pool pool = given.pool()
+                .map(Pool.Builder::build)
+                .or(() -> stored.map(PoolPorts::showPool))
+                .orElse(null);
         if (pool == null || (!pool.hasService() && service.isEmpty() && !shortForm.contains(name))) {
             return;
         }
-        Pool declared = pool.hasService() ? pool : stored.map(found -> pool.toBuilder().setService(found.pool().getService()).build()).orElse(pool);
+        Pool declared = pool.hasService()
+                ? pool
+                : stored.map(found -> pool.toBuilder()
+                                .setService(found.pool().getService())
+                                .build())
+                        .orElse(pool);
         Set<String> parts = Set.copyOf(declared.getService().getListenersList());
         Map<Boolean, List<Listener.Builder>> isOwn = given.listeners().stream()
-                .collect(Collectors.partitioningBy(listener -> shortForm.contains(name) ? ServiceNames.isListenerOf(listener.getName(), name) : parts.contains(listener.getName())));
+                .collect(Collectors.partitioningBy(listener -> shortForm.contains(name)
+                        ? ServiceNames.isListenerOf(listener.getName(), name)
+                        : parts.contains(listener.getName())));
         List<Listener.Builder> own = isOwn.getOrDefault(true, List.of());
         if (given.members().isEmpty() && !shortForm.contains(name)) {
             stored.ifPresent(ports -> own.forEach(listener -> keepNumber(listener, ports)));
@@ -80,23 +91,31 @@ final class ServiceDeclarations {
 
     /** The members of a service with several targets have no port of their own, so a port that loses its target keeps its number. */
     private static void keepNumber(Listener.Builder listener, PoolPorts stored) {
-        if (PoolPorts.usesOwnPort(listener) && stored.isUniform() && !stored.hasOneTarget()
-                && stored.own().stream().anyMatch(old -> old.getName().equals(listener.getName()) && stored.show(old).getMemberPort() != 0)) {
+        if (PoolPorts.usesOwnPort(listener)
+                && stored.isUniform()
+                && !stored.hasOneTarget()
+                && stored.own().stream()
+                        .anyMatch(old -> old.getName().equals(listener.getName())
+                                && stored.show(old).getMemberPort() != 0)) {
             listener.setMemberPort(listener.getPort());
         }
     }
 
     /** Returns the service that the request describes. What it omits is as users see it now. */
     private PoolPorts declare(Pool pool, List<Listener.Builder> own, Given given, Optional<PoolPorts> stored) {
-        List<Listener> listeners = new ArrayList<>(own.stream().map(Listener.Builder::build).toList());
+        List<Listener> listeners =
+                new ArrayList<>(own.stream().map(Listener.Builder::build).toList());
         if (!shortForm.contains(pool.getName()) && !deletesOmitted.test(pool.getName())) {
-            Set<String> named = given.listeners().stream().map(Listener.Builder::getName).collect(Collectors.toSet());
+            Set<String> named =
+                    given.listeners().stream().map(Listener.Builder::getName).collect(Collectors.toSet());
             stored.ifPresent(ports -> ports.own().stream()
                     .filter(listener -> !named.contains(listener.getName()))
                     .forEach(listener -> listeners.add(ports.show(listener))));
         }
         Stream<Integer> keys = given.members().isEmpty()
-                ? stored.stream().flatMap(ports -> ports.isUniform() ? Stream.of(ports.shownPort()) : ports.keys().keySet().stream())
+                ? stored.stream()
+                        .flatMap(ports ->
+                                ports.isUniform() ? Stream.of(ports.shownPort()) : ports.keys().keySet().stream())
                 : given.members().stream().map(PoolPorts::port);
         return PoolPorts.of(pool, listeners, List.of(), keys);
     }
@@ -106,28 +125,38 @@ final class ServiceDeclarations {
         boolean exported = stored.stream()
                 .filter(ports -> !ports.isUniform())
                 .flatMap(ports -> ports.others().stream())
-                .anyMatch(old -> old.getName().equals(listener.getName()) && old.getPort() == listener.getPort() && PoolPorts.usesOwnPort(old));
+                .anyMatch(old -> old.getName().equals(listener.getName())
+                        && old.getPort() == listener.getPort()
+                        && PoolPorts.usesOwnPort(old));
         if (!PoolPorts.usesOwnPort(listener) || !declared.definesTargets() || exported) {
             return;
         }
         boolean membersNamePort = shortForm.contains(listener.getPool())
-                && given.members().stream().anyMatch(member -> !portless.contains(member.getPool() + "/" + member.getName()));
+                && given.members().stream()
+                        .anyMatch(member -> !portless.contains(member.getPool() + "/" + member.getName()));
         int target = membersNamePort
                 ? declared.defaultTarget(listener.getPort()).orElse(declared.key())
-                : ServiceTargets.requireDefaultTarget(declared, listener.getPort(), "listeners[%s].member_port".formatted(listener.getName()));
+                : ServiceTargets.requireDefaultTarget(
+                        declared, listener.getPort(), "listeners[%s].member_port".formatted(listener.getName()));
         listener.setMemberPort(target == declared.key() ? 0 : target);
     }
 
     private static void store(Given given, PoolPorts declared, PoolPorts stored, StoredService service) {
         List<Member> members = service.withOutgoing().getMembersList();
-        ServiceContinuity continuity = given.members().isEmpty() ? ServiceContinuity.ofSameMembers(declared, stored, members) : ServiceContinuity.of(declared, stored, members);
+        ServiceContinuity continuity = given.members().isEmpty()
+                ? ServiceContinuity.ofSameMembers(declared, stored, members)
+                : ServiceContinuity.of(declared, stored, members);
         given.pool().ifPresent(pool -> {
             int port = continuity.storePool().getMonitor().getPort();
             if (port != pool.getMonitor().getPort()) {
                 pool.getMonitorBuilder().setPort(port);
             }
         });
-        given.members().forEach(member -> member.setAddress(continuity.store(member.build()).getAddress()));
-        given.listeners().forEach(listener -> listener.setMemberPort(continuity.store(listener.build()).getMemberPort()));
+        given.members()
+                .forEach(member ->
+                        member.setAddress(continuity.store(member.build()).getAddress()));
+        given.listeners()
+                .forEach(listener -> listener.setMemberPort(
+                        continuity.store(listener.build()).getMemberPort()));
     }
 }

@@ -217,7 +217,7 @@ public final class ServiceHandler {
                 case VIP, PORTS -> "service.vip";
                 case PROTOCOL -> "service.protocols";
                 case MONITOR -> "service.pool.monitor";
-case CHECKED_PORT -> "service.pool.monitor.port";
+                case CHECKED_PORT -> "service.pool.monitor.port";
                 case MEMBER -> "service.members[%d]".formatted(e.member());
             };
             String hint = e.part() == InvalidServiceException.Part.MONITOR ? ": set its type, payload or dns_name" : "";

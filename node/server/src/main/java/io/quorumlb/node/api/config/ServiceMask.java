@@ -1,6 +1,5 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.service.PoolPorts;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.util.FieldMaskUtil;
 import io.quorumlb.consensus.field.PoolFields;
@@ -13,8 +12,7 @@ import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.ServiceConfig;
 import io.quorumlb.proto.v1.Site;
 import io.quorumlb.service.InlineLists;
-import io.quorumlb.service.PortMap;
-import io.quorumlb.service.ServiceContinuity;
+import io.quorumlb.service.PoolPorts;
 import io.quorumlb.service.ServiceObjects;
 import java.util.List;
 import java.util.Map;
@@ -114,13 +112,18 @@ final class ServiceMask {
     /** A definition writes a common target behind the members. It must not spread to other ports, nor end with those members. */
     private void keepTargets(ServiceConfig.Builder merged, ServiceConfig current, Site objects) {
         List<Listener> listeners = objects.getListenersList();
-        var stored = PoolPorts.of(objects.getPools(0), listeners, List.of(), objects.getMembersList().stream().map(PoolPorts::port));
+        var stored = PoolPorts.of(
+                objects.getPools(0),
+                listeners,
+                List.of(),
+                objects.getMembersList().stream().map(PoolPorts::port));
         int common = PoolPorts.commonPort(current.getMembersList());
         if (paths.contains("listener.member_port") && !paths.contains("vip") && stored.isUniform()) {
             if (!stored.hasOneTarget() && merged.getListener().getMemberPort() != 0) {
                 throw ApiErrors.invalidInState(
                         "service.listener.member_port",
-                        "service.listener.member_port would replace the targets of all ports in %s: name each target in vip instead".formatted(current.getVip()));
+                        "service.listener.member_port would replace the targets of all ports in %s: name each target in vip instead"
+                                .formatted(current.getVip()));
             }
             if (merged.getListener().getMemberPort() != 0 && !paths.contains("members")) {
                 removeMemberPorts(merged);
@@ -129,9 +132,14 @@ final class ServiceMask {
             merged.setImpliedMemberPort(values.getImpliedMemberPort());
             // ListMembers shows each server with the target of only one port.
             int listed = stored.isUniform() && !stored.hasOneTarget() ? stored.shownPort() : 0;
-            if (stored.isUniform() && !paths.contains("vip")
-                    && merged.getMembersList().stream().map(PoolPorts::port).allMatch(port -> port == 0 || port == listed)) {
-                List<Member> members = merged.getMembersList().stream().map(member -> PoolPorts.port(member) == common ? member : PoolPorts.withPort(member, common)).toList();
+            if (stored.isUniform()
+                    && !paths.contains("vip")
+                    && merged.getMembersList().stream()
+                            .map(PoolPorts::port)
+                            .allMatch(port -> port == 0 || port == listed)) {
+                List<Member> members = merged.getMembersList().stream()
+                        .map(member -> PoolPorts.port(member) == common ? member : PoolPorts.withPort(member, common))
+                        .toList();
                 merged.clearMembers().addAllMembers(members);
             }
         } else if (paths.contains("vip") && common != 0 && namesTarget(merged.getVip())) {

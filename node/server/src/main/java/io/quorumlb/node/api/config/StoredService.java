@@ -1,6 +1,5 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.service.PoolPorts;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.machine.state.ServiceRevisions;
@@ -9,9 +8,11 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.WireEnums;
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceConfig;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.PoolPorts;
 import io.quorumlb.service.PortMap;
 import io.quorumlb.service.ServiceObjects;
 import java.util.Comparator;
@@ -78,8 +79,14 @@ record StoredService(ClusterState cluster, Pool pool, List<Listener> listeners) 
 
     /** Returns the definition from which UpdateService builds these objects. The service must have a listener. */
     ServiceConfig config(String name) {
-        Site objects = objects();
-        PortMap ports = PortMap.of(PoolPorts.of(objects.getPools(0), listeners, List.of(), objects.getMembersList().stream().map(PoolPorts::port)), objects.getMembersList());
+        Site objects = new ServiceTargets(cluster.model()).show(objects());
+        PortMap ports = PortMap.of(
+                PoolPorts.of(
+                        objects.getPools(0),
+                        objects.getListenersList(),
+                        List.of(),
+                        objects.getMembersList().stream().map(PoolPorts::port)),
+                objects.getMembersList());
         Listener first = ServiceObjects.settings(listeners);
         var settings = ports.pool().toBuilder()
                 .clearId()

@@ -1,6 +1,5 @@
 package io.quorumlb.node.api.config;
 
-import io.quorumlb.node.api.pool.ServiceTargets;
 import com.google.protobuf.Message;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.field.MemberFields;
@@ -20,6 +19,7 @@ import io.quorumlb.node.api.call.ProbeSecrets;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.error.StateRejection;
 import io.quorumlb.node.api.pool.Listings;
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.RequestDefaults;
 import io.quorumlb.node.api.request.UpdateMask;
@@ -51,7 +51,8 @@ final class UpdateHandler {
         var merged = ModelCodec.toWire(pool).toBuilder();
         mask.mergeInto(merged);
         Model model = state.cluster().model();
-        var monitor = RequestDefaults.fill(ProbeSecrets.resolveMasks("pool.monitor", merged.getMonitor(), pool.name(), model));
+        var monitor = RequestDefaults.fill(
+                ProbeSecrets.resolveMasks("pool.monitor", merged.getMonitor(), pool.name(), model));
         merged.setMonitor(new ServiceTargets(model).store(pool.name(), monitor));
         var update = new Command.UpdatePool(
                 pool.name(), validatedMerge("pool", () -> PoolCodec.patch(merged, mask.wholeFields())));

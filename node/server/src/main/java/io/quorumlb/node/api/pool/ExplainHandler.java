@@ -21,7 +21,6 @@ import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.ReportedWeights;
 import io.quorumlb.consensus.wire.GuardCodec;
-import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.MonitorCodec;
 import io.quorumlb.consensus.wire.WireEnums;
 import io.quorumlb.maglev.MemberKey;

@@ -83,8 +83,10 @@ public final class ServiceTargets {
     public Site show(Site stored) {
         Site.Builder site = stored.toBuilder().clearPools().clearMembers().clearListeners();
         stored.getPoolsList()
-                .forEach(pool -> site.addPools(
-                        uniform(pool.getName()).map(ports -> PoolPorts.withCheckedPort(pool, ports.showPool().getMonitor().getPort())).orElse(pool)));
+                .forEach(pool -> site.addPools(uniform(pool.getName())
+                        .map(ports -> PoolPorts.withCheckedPort(
+                                pool, ports.showPool().getMonitor().getPort()))
+                        .orElse(pool)));
         stored.getMembersList().forEach(member -> site.addMembers(show(member)));
         stored.getListenersList()
                 .forEach(listener -> site.addListeners(uniform(listener.getPool())
@@ -100,7 +102,8 @@ public final class ServiceTargets {
                 || range.first() != range.last()) {
             return create;
         }
-        return recorded(create.pool()).filter(PoolPorts::definesTargets)
+        return recorded(create.pool())
+                .filter(PoolPorts::definesTargets)
                 .map(ports -> {
                     int target = requireDefaultTarget(ports, range.first(), "listener.member_port");
                     OptionalInt named =
@@ -144,7 +147,10 @@ public final class ServiceTargets {
                     var next = stored.pool().toBuilder().setMonitor(monitor);
                     if (monitor.getPort() == stored.pool().getMonitor().getPort()) {
                         next.getMonitorBuilder()
-                                .setPort(PoolPorts.hasPort(monitor) ? stored.showPool().getMonitor().getPort() : 0);
+                                .setPort(
+                                        PoolPorts.hasPort(monitor)
+                                                ? stored.showPool().getMonitor().getPort()
+                                                : 0);
                     }
                     var declared = PoolPorts.of(
                             next.build(),

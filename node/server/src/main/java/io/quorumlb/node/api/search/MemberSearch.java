@@ -9,6 +9,7 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.node.api.pool.MemberListing;
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.core.query.UnhealthyMemberFilter;
 import io.quorumlb.node.core.report.MemberSince;
 import io.quorumlb.node.core.report.Observations;
@@ -198,7 +199,9 @@ public final class MemberSearch {
         MemberMatch.Builder match = toWire(state, result.worst(), statuses, now);
         match.getStatusBuilder()
                 .setMember(ModelCodec.toWire(result.server(), model).toBuilder()
-                        .setAddress(result.worst().member().key().toString()));
+                        .setAddress(new ServiceTargets(model)
+                                .address(result.worst().member())
+                                .toString()));
         match.setDeletion(MemberState.deletion(match.getStatus().toBuilder()
                 .setMember(ModelCodec.toWire(result.server(), model).toBuilder()
                         .setPool(result.worst().pool().configuredName()))

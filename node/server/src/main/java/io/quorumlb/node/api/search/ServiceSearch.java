@@ -8,6 +8,7 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
+import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.wire.ServiceListing;
@@ -132,7 +133,7 @@ public final class ServiceSearch {
         for (Result result : page.results()) {
             List<ServiceStatus> service =
                     Objects.requireNonNull(all.get(result.status().getService()));
-            ServiceMatch.Builder match = toWire(result, service);
+            ServiceMatch.Builder match = search.toWire(result, service);
             if (named.size() > 1) {
                 result.ports().forEach(port -> match.addPorts(ServiceDisplays.of(List.of(port), service)));
             }
@@ -215,7 +216,7 @@ public final class ServiceSearch {
                         .findFirst());
     }
 
-    private static ServiceMatch.Builder toWire(Result result, List<ServiceStatus> service) {
+    private ServiceMatch.Builder toWire(Result result, List<ServiceStatus> service) {
         var match = ServiceMatch.newBuilder()
                 .setStatus(ServiceDisplays.of(result.ports(), service))
                 .setAddress(ServiceAddresses.of(ServiceStatuses.listeners(result.ports())));
@@ -227,7 +228,8 @@ public final class ServiceSearch {
         }
         result.member()
                 .ifPresent(member -> match.setMatchingMember(member.name())
-                        .setMatchingMemberAddress(member.key().toString()));
+                        .setMatchingMemberAddress(
+                                new ServiceTargets(model).address(member).toString()));
         return match;
     }
 
