@@ -72,7 +72,7 @@ public final class RaftLogFollower {
     public static void onLogAdvanced(StepContext step, long index, ClusterState cluster) {
         ClusterState old = step.log().cluster();
         if (step.log().caughtUp() && index > step.log().appliedIndex()) {
-            step.setLog(step.log().with(step.log().clock().committed(step.now)));
+            ReplicatedClockDriver.onCommitted(step);
         }
         step.setLog(step.log().with(index, cluster));
         if (old.equals(cluster)) {

@@ -23,6 +23,11 @@ public final class ReplicatedClockDriver {
 
     private ReplicatedClockDriver() {}
 
+    /** Notes that an entry has been committed just now. */
+    static void onCommitted(StepContext step) {
+        step.setClock(step.log().clock().committed(step.now));
+    }
+
     public static void onLogAdvanced(StepContext step, ClusterState old, ClusterState cluster) {
         step.setClock(step.log().clock().advanced(old, cluster, step.now));
         if (step.log().caughtUp()) {
