@@ -87,11 +87,11 @@ class HandshakeWindowTest {
     @CsvSource({"100, 2", "55, 3", "25, 4", "10, 7", "6, 11"})
     void lastingFailuresShowSoonAndWithTheirShare(int percent, int dumps) {
         dumps(10, 200, 200, 0);
-        dumps(dumps, 200, 200 - 2 * percent, 0);
+        dumps(dumps, 200, 200 - 2L * percent, 0);
         assertTrue(counts().areFailing(), counts()::toString);
 
-        dumps(10, 200, 200 - 2 * percent, 0);
-        assertEquals(new HandshakeCounts(600 - 6 * percent, 0, 6 * percent), counts());
+        dumps(10, 200, 200 - 2L * percent, 0);
+        assertEquals(new HandshakeCounts(600 - 6L * percent, 0, 6L * percent), counts());
 
         dumps(5, 200, 200, 0);
         assertEquals(new HandshakeCounts(600, 0, 0), counts());
