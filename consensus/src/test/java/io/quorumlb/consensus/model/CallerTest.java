@@ -42,7 +42,7 @@ class CallerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"VIEWER, 1", "TENANT, 2", "OPERATOR, 3", "ADMIN, 4"})
+    @CsvSource({"VIEWER, 1", "TENANT, 2", "OPERATOR, 3", "DEPLOYER, 4", "ADMIN, 5"})
     void roleIncludesLowerRoles(Role role, int covered) {
         int count = 0;
         for (Role needed : Role.values()) {

@@ -345,7 +345,7 @@ class ServiceRoutesTest {
             targets.put(port, dice.percent(50) ? port : 10_000 * (1 + dice.below(2)) + port);
         }
         httpTarget = targets.size() > 1 && targets.firstKey() == 25
-                ? targets.get(targets.tailMap(80).firstKey())
+                ? targets.tailMap(80).firstEntry().getValue()
                 : dice.percent(80) ? targets.firstEntry().getValue() : 9_000;
         return switch (dice.below(4)) {
             case 0 -> update(dice.percent(60), "vip");
@@ -377,7 +377,7 @@ class ServiceRoutesTest {
         String members = hosts.stream()
                 .map(host -> "h%d=%s".formatted(host, address(host)))
                 .collect(Collectors.joining(", "));
-        return ("services: [{name: shop, vip: '%s', members: [%s], slots: 256, labels: {team: a}, balance: %s%s}]"
+        return "services: [{name: shop, vip: '%s', members: [%s], slots: 256, labels: {team: a}, balance: %s%s}]"
                 .formatted(
                         vipText(_ -> false),
                         members,
@@ -386,7 +386,7 @@ class ServiceRoutesTest {
                                 ? ", monitor: {path: /health, port: %d}"
                                         .formatted(namedCheck())
                                         .replace(", port: 0", "")
-                                : ""));
+                                : "");
     }
 
     private String applyFile() throws IOException {
@@ -549,7 +549,7 @@ class ServiceRoutesTest {
         succeed("listener create second %s:%d --pool shop".formatted(world.topology.vip(2), port));
         var second = model().services().find("second").orElseThrow();
         assertEquals(
-                OptionalInt.of(targets.get(port)),
+                OptionalInt.of(targets.getOrDefault(port, 0)),
                 second.ports(model()).target(second.listeners().getFirst()),
                 history::toString);
         succeed("listener delete second");
