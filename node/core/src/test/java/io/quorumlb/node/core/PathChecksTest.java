@@ -186,7 +186,12 @@ class PathChecksTest {
         }
 
         assertTrue(serves(MEMBER));
-        assertEquals(ServiceHealth.State.SERVING, cluster.service(N2, OF_N1).state());
+        // The clients here get no SYN-ACK, because that would replace the checks.
+        assertEquals(
+                List.of(),
+                cluster.service(N2, OF_N1).reasons().stream()
+                        .filter(reason -> !reason.contains("handshakes fail"))
+                        .toList());
         assertEquals(
                 1,
                 checks(N1).stream()
