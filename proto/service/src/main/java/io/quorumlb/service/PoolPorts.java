@@ -66,7 +66,12 @@ public record PoolPorts(Pool pool, List<Listener> own, List<Listener> others, So
     }
 
     private boolean keySelectsOnlyCheck() {
-        return checksKeys() && own.stream().noneMatch(listener -> target(listener) == key());
+        return checksKeys() && !isTarget(key());
+    }
+
+    /** Returns true if one of the service's listeners has this {@link #target}. */
+    public boolean isTarget(int port) {
+        return own.stream().anyMatch(listener -> target(listener) == port);
     }
 
     /** Returns true if a separate listener takes its {@linkplain #defaultTarget target} from the service's ports. */

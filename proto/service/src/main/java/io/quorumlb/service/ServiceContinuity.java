@@ -96,9 +96,12 @@ public final class ServiceContinuity {
         }
         HealthMonitor before = stored.pool().getMonitor();
         boolean stays = PoolPorts.hasPort(before)
-                && (before.getPort() != 0 || stored.hasOneKey())
+                && (before.getPort() != 0 || (stored.hasOneKey() && declared.isTarget(stored.key())))
                 && declared.checksAlike(declared.checked(), stored.checked())
-                && (before.getPort() != 0 || pool.getMonitor().getPort() == 0 || !keysAreDeclared);
+                && (before.getPort() != 0
+                        || pool.getMonitor().getPort() == 0
+                        || !keysAreDeclared
+                        || declared.checked() != stored.checked());
         if (stays) {
             return PoolPorts.withCheckedPort(pool, before.getPort());
         }

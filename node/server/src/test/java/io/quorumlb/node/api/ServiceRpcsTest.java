@@ -397,6 +397,34 @@ class ServiceRpcsTest {
         call("UpdateService", web("80", MEMBER) + " expected_service_revision: " + cluster.revision());
     }
 
+    private String setPorts(String ports) {
+        call("UpdateService", web(ports, "") + " update_mask {paths: 'vip'}");
+        return get().getService().getVip();
+    }
+
+    @Test
+    void portWithoutATargetKeepsThatOfTheMembersBesideANewOneWithATarget() {
+        call("CreateService", web("80", "members {address: '10.20.0.2:8080'}"));
+        assertEquals("10.20.0.50:80:8080,443:8443", setPorts("80,443:8443"));
+    }
+
+    @Test
+    void portOfADeletedListenerIsNoTargetOfLaterOnes() {
+        call("CreateService", web("80,443", MEMBER + " pool {monitor {path: '/health'}}"));
+        call("DeleteListener", "name: 'web'");
+
+        assertEquals("10.20.0.50:443,8443", setPorts("443,8443"));
+        assertEquals("10.20.0.2", get().getService().getMembers(0).getAddress());
+        assertEquals(80, get().getService().getPool().getMonitor().getPort());
+    }
+
+    @Test
+    void tcpCheckThatNamesAFurtherPortIsAppliedOnce() {
+        String service = web("80,443", MEMBER + " pool {monitor {port: 443}}");
+        call("CreateService", service);
+        assertEquals(0, ((UpdateServiceResponse) call("UpdateService", service)).getChangesCount());
+    }
+
     @Test
     void targetOfASeparateListenerIsNeverGuessed() {
         call("CreateService", web("80", MEMBER));

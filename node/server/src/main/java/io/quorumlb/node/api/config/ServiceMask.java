@@ -142,8 +142,14 @@ final class ServiceMask {
                         .toList();
                 merged.clearMembers().addAllMembers(members);
             }
-        } else if (paths.contains("vip") && common != 0 && namesTarget(merged.getVip())) {
+        } else if (paths.contains("vip") && common != 0 && replacesPort(merged.getVip(), common)) {
             removeMemberPorts(merged);
+        } else if (paths.contains("vip") && common != 0 && !stored.isUniform() && stored.definesTargets()) {
+            // The members' port selects only the check, and must not become the target of a new port.
+            removeMemberPorts(merged);
+            if (merged.getPool().getMonitor().getPort() == 0 && !paths.contains("pool.monitor.port")) {
+                merged.getPoolBuilder().getMonitorBuilder().setPort(common);
+            }
         }
     }
 
@@ -155,8 +161,12 @@ final class ServiceMask {
                         .toList());
     }
 
-    private static boolean namesTarget(String vip) {
-        return vip.substring(vip.indexOf(']') + 1).matches(".*[:,] *[0-9]+ *: *[0-9]+.*");
+    /** Returns true if some port of a VIP names this target, or each port names one. */
+    private static boolean replacesPort(String vip, int target) {
+        String ports = vip.substring(vip.indexOf(':', vip.indexOf(']') + 1) + 1).replace(" ", "");
+        List<String> items = List.of(ports.split(",", -1));
+        return items.stream().anyMatch(item -> item.endsWith(":" + target))
+                || items.stream().allMatch(item -> item.contains(":"));
     }
 
     private void mergePool(Pool.Builder pool) {

@@ -130,7 +130,7 @@ public final class ServiceTargets {
         if (ports == null || (ports.usesKeys() && key.port() != ports.shownPort())) {
             return create;
         }
-        if (key.port() != ports.checked() && ports.own().stream().noneMatch(own -> ports.target(own) == key.port())) {
+        if (key.port() != ports.checked() && !ports.isTarget(key.port())) {
             throw ApiErrors.invalidInState(
                     "member.address",
                     "member.address: port %d would have no effect, because service '%s' names its targets; give port %d, or list all members with their ports in a manifest"
@@ -140,12 +140,13 @@ public final class ServiceTargets {
                 create.pool(), create.segment(), create.member().withKey(new MemberKey(key.address(), ports.key())));
     }
 
-    /** Returns a pool's new monitor with its port as stored. A port that the edit leaves alone is the one that users see. */
+    /** Returns a pool's new monitor with its port as stored. An unset port that stays unset is the one that users see. */
     public io.quorumlb.proto.v1.HealthMonitor store(String pool, io.quorumlb.proto.v1.HealthMonitor monitor) {
         return uniform(pool)
                 .map(stored -> {
                     var next = stored.pool().toBuilder().setMonitor(monitor);
-                    if (monitor.getPort() == stored.pool().getMonitor().getPort()) {
+                    if (monitor.getPort() == stored.pool().getMonitor().getPort()
+                            && (monitor.getPort() == 0 || !PoolPorts.hasPort(monitor))) {
                         next.getMonitorBuilder()
                                 .setPort(
                                         PoolPorts.hasPort(monitor)
