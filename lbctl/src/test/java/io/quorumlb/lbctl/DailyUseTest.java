@@ -134,7 +134,8 @@ class DailyUseTest {
     })
     void serviceCommandsLeaveAListenerThatOnlyHasASimilarName(String name, String vip, String protocol, int port) {
         ok("service create k 203.0.113.22:80 10.20.0.174 --wait committed");
-        ok("listener create %s %s --pool k --protocol %s --port %d".formatted(name, vip, protocol, port));
+        ok("listener create %s %s --pool k --protocol %s --port %d --member-port 80"
+                .formatted(name, vip, protocol, port));
 
         ok("service set k --vip 203.0.113.24");
         assertShows("listener show " + name, vip);
@@ -147,7 +148,7 @@ class DailyUseTest {
     @Test
     void applyDoesNotTakeOverAListenerOnAnotherVip(@TempDir Path directory) throws IOException {
         ok("service create two 203.0.113.25:80 10.20.0.175:80 --wait committed");
-        ok("listener create two.8443 203.0.113.26 --pool two --protocol tcp --port 8443");
+        ok("listener create two.8443 203.0.113.26 --pool two --protocol tcp --port 8443 --member-port 80");
 
         ok("apply -f "
                 + Files.writeString(
