@@ -97,8 +97,10 @@ class ManifestApplyTest {
     @Test
     void exactRemovesWhatPlainApplyOnlyNames() throws IOException {
         serve("less", 85, "{name: a, address: 10.60.0.161, weight: 90}, b=10.60.0.162, c=10.60.0.163");
-        cluster.run("listener create less.81 10.60.0.85:81 --pool less").endsWith(ExitCode.SUCCESS);
-        cluster.run("listener create less-admin 10.60.0.85:82 --pool less").endsWith(ExitCode.SUCCESS);
+        cluster.run("listener create less.81 10.60.0.85:81 --pool less --member-port 80")
+                .endsWith(ExitCode.SUCCESS);
+        cluster.run("listener create less-admin 10.60.0.85:82 --pool less --member-port 80")
+                .endsWith(ExitCode.SUCCESS);
         String file = service("less", 85, "a=10.60.0.161, b=10.60.0.162");
 
         cluster.run("diff" + file)
@@ -165,9 +167,12 @@ class ManifestApplyTest {
         assertOutput(
                 "monitor.port",
                 cluster.run("service set ported --member-port 81").endsWith(ExitCode.SUCCESS));
+        cluster.run("service set ported --member-port 0")
+                .endsWith(ExitCode.FAILURE)
+                .prints("no other port than 81");
         assertOutput(
-                "monitor.port 81",
-                cluster.run("service set ported --member-port 0").endsWith(ExitCode.SUCCESS));
+                "member_port 81 -> 80",
+                cluster.run("service set ported --member-port 80").endsWith(ExitCode.SUCCESS));
         assertEquals(
                 "",
                 cluster.run("service set ported --member-port 81 --probe-port 99")

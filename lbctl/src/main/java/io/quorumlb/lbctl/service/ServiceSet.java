@@ -187,6 +187,16 @@ public final class ServiceSet implements WriteCommand {
                     "rejected: service '%s' has several ports, and --member-port would replace all their targets; give each port its target with --vip %s"
                             .formatted(name, PortMap.vip(listeners.getFirst(), PortMap.written(listeners))));
         }
+        int target = listeners.getFirst().getMemberPort();
+        List<Member> members = all.getMembersList().stream()
+                .filter(member -> member.getPool().equals(listeners.getFirst().getPool()))
+                .toList();
+        if (memberPort.equals(Optional.of(0)) && target != 0 && target == PoolPorts.commonPort(members)) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "rejected: --member-port 0 would change nothing, because the members of service '%s' have no other port than %d; name the port"
+                            .formatted(name, target));
+        }
         Site.Builder changed = Site.newBuilder()
                 .addAllListeners(listeners.stream().map(this::update).toList());
         InlineLists.define(ServiceObjects.limitAffinityToUdp(changed), name);
