@@ -183,8 +183,7 @@ class ServiceCommandsTest {
         assertShows(ok("service show ports"), "tcp 198.51.100.140:80,443");
         ok("service set ports --connection-rate 77");
         assertShows(ok("export --minimal"), "198.51.100.140:80,443");
-        ok("service set ports --vip 198.51.100.140:80,443,8443 --connection-rate 78")
-                .prints("ports.8443");
+        assertShows(ok("service set ports --vip 198.51.100.140:80,443,8443 --connection-rate 78"), "ports.8443");
         assertShows(ok("service show ports"), "tcp 198.51.100.140:80,443,8443", "limit: 78 ");
         ok("service set ports --vip 198.51.100.140:80,443");
         cluster.run("service set ports --member-port 81")
