@@ -35,7 +35,7 @@ public record HandshakeWindow(
     private static final Duration LENGTH_MAX = Duration.ofSeconds(30);
 
     /** A silence of this many mean intervals between successes suggests that clients no longer arrive. */
-    private static final int SILENT_INTERVALS = 5;
+    private static final int SILENT_INTERVALS = 2;
 
     /** The outcomes that became known at the end of a period. */
     public record Period(MonotonicTime end, HandshakeCounts counts) {}

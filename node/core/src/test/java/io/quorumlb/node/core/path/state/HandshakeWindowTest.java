@@ -152,7 +152,7 @@ class HandshakeWindowTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, 0", "10, 3"})
+    @CsvSource({"200, 0", "10, 1"})
     void acceptingOutlastsOnlyASilenceThatIsUsualForTheRate(int perDump, int silentDumps) {
         dumps(2, perDump, perDump, 0);
         dumps(silentDumps, 0, 0, 0);
