@@ -9,11 +9,6 @@
   <artifactId>proto</artifactId>
   <description>Wire formats: API, gossip, log entries</description>
 
-  <properties>
-    <!-- Programs that call the API use this module, and need no newer Java for it. -->
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>

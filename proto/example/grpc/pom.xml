@@ -2,13 +2,13 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A standalone Java 17 project that uses the plain gRPC stubs. Run 'make install-client' in the quorumlb sources first. -->
+  <!-- A standalone project that uses the plain gRPC stubs. Run 'make install-client' in the quorumlb sources first. -->
   <groupId>example</groupId>
   <artifactId>deploy</artifactId>
   <version>1</version>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 

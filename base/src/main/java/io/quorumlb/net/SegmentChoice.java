@@ -65,17 +65,15 @@ public record SegmentChoice(List<Candidate> segments) {
 
     /**
      * Returns the reason why {@link #find} has no result, and the next step.
-     *
-     * @param option the option or field with which the user can name the segment
      */
-    public String describeFailure(IpAddress member, String option) {
+    public String describeFailure(IpAddress member) {
         if (segments.isEmpty()) {
             return "the cluster has no segment for member %s yet: check 'lbctl cluster status', or run 'lbctl segment create'"
                     .formatted(member);
         }
         if (!routed(member).isEmpty()) {
-            return "member %s is in no segment, and several segments have a router: select one of %s with %s"
-                    .formatted(member, describe(routed(member)), option);
+            return "member %s is in no segment, and several segments have a router: select one of %s with the field segment or --segment"
+                    .formatted(member, describe(routed(member)));
         }
         return ("member %s is outside %s, and no segment has an %s router: correct the address, or run"
                         + " 'lbctl segment set %s --router ADDRESS'")

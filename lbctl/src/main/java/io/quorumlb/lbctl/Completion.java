@@ -23,15 +23,10 @@ import picocli.CommandLine.Parameters;
         })
 final class Completion implements SessionCommand {
     /**
-     * Passes the raw line, because bash splits its words at ':' and '='. The line is never evaluated. Earlier releases
-     * documented this script for zsh too, so it redirects there.
+     * Passes the raw line, because bash splits its words at ':' and '='. The line is never evaluated.
      */
     private static final String BASH_SCRIPT = """
             # Bash completion for lbctl.
-            if [ -n "${ZSH_VERSION-}" ]; then
-                eval "$(lbctl completion zsh)"
-                return
-            fi
             _complete_lbctl() {
                 local candidate
                 COMPREPLY=()

@@ -260,10 +260,7 @@ class ApplyCommandsTest {
                 .endsWith(ExitCode.FAILURE);
         assertTrue(ran.out().contains("NOT VERIFIED: revision 7\n"), ran.out());
 
-        node.reset().answers("Apply", applied).fails("WaitForGeneration", Status.INVALID_ARGUMENT);
-        CommandResult.at(node, "apply --wait installed -f " + file)
-                .endsWith(ExitCode.SUCCESS)
-                .prints("the node's release verifies only member changes");
+        
     }
 
     @Test
@@ -344,7 +341,7 @@ class ApplyCommandsTest {
     }
 
     private static ServiceStatus service(String name, String vip, ServiceState state) {
-        return ServiceStatus.newBuilder()
+        return ServiceStatus.newBuilder().setService(name)
                 .setState(state)
                 .setListener(Listener.newBuilder()
                         .setName(name)

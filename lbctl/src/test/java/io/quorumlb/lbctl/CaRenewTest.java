@@ -4,15 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.Status;
 import io.quorumlb.ca.Validity;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.CertificateRenewal;
 import io.quorumlb.proto.v1.ClusterNode;
-import io.quorumlb.proto.v1.GetNodeStatusResponse;
 import io.quorumlb.proto.v1.ListNodesResponse;
 import io.quorumlb.proto.v1.NodeCertificates;
-import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.RenewCertificatesRequest;
 import io.quorumlb.proto.v1.RenewCertificatesResponse;
 import io.quorumlb.text.Pem;
@@ -144,17 +141,5 @@ class CaRenewTest {
         present("n1/node.crt", "");
         present("n1/node.crt", "disk full");
         ca("renew").endsWith(ExitCode.FAILURE).prints("node n1: disk full");
-    }
-
-    @Test
-    void respondingNodeOfAnOlderVersionIsNamed() {
-        prepare("init");
-        node.fails("RenewCertificates", Status.UNIMPLEMENTED)
-                .answers(
-                        "GetNodeStatus",
-                        GetNodeStatusResponse.newBuilder()
-                                .setStatus(NodeStatus.newBuilder().setNode("n2"))
-                                .build());
-        ca("renew").endsWith(ExitCode.FAILURE).prints("node n2: its version cannot receive certificates; upgrade it");
     }
 }

@@ -173,7 +173,7 @@ class CompletionTest {
         Prerequisites.program("/usr/bin/zsh");
         String options = "--timeout 120s --endpoints " + node.endpoint();
 
-        // The bash script loads the zsh script. The line editor of zsh needs a terminal.
+        // The line editor of zsh needs a terminal.
         List<String> ran = type(
                 """
                 autoload -U compinit && compinit -u -D && source ./completion
@@ -192,7 +192,9 @@ class CompletionTest {
     private List<String> type(String keys, String... command) throws IOException, InterruptedException {
         Files.writeString(
                 home.resolve("completion"),
-                CommandResult.line("completion bash").endsWith(ExitCode.SUCCESS).out());
+                CommandResult.line("completion " + (command[0].equals("zsh") ? "zsh" : "bash"))
+                        .endsWith(ExitCode.SUCCESS)
+                        .out());
         Path launcher = Files.writeString(
                 home.resolve("lbctl"), """
                 #!/bin/sh

@@ -7,7 +7,6 @@ import io.grpc.Status;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.DrainMemberResponse;
 import io.quorumlb.proto.v1.GetCountersResponse;
-import io.quorumlb.proto.v1.LinearizableReadResponse;
 import io.quorumlb.proto.v1.WaitForGenerationResponse;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -189,18 +188,5 @@ class FailoverTest {
         first.fails("GetClusterStatus", Status.PERMISSION_DENIED.withDescription("viewers only"));
         atBoth("cluster status").endsWith(ExitCode.FAILURE).prints("rejected: viewers only");
         assertEquals(0, second.requests().size());
-    }
-
-    @Test
-    void linearizableReadSkipsAnOlderNodeAndNeverFallsBackToAPlainRead() {
-        first.fails("LinearizableRead", Status.UNIMPLEMENTED).answers("GetClusterStatus", Samples.converged());
-        CommandResult.at(first, "cluster status --linearizable --timeout 2m")
-                .endsWith(ExitCode.UNKNOWN)
-                .prints("runs a version without linearizable reads");
-        var response = LinearizableReadResponse.newBuilder().setGetClusterStatus(Samples.converged());
-        second.reset().answers("LinearizableRead", response.build());
-        atBoth("cluster status --linearizable --timeout 2m")
-                .endsWith(ExitCode.SUCCESS)
-                .writesGolden("converged.txt");
     }
 }

@@ -20,8 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class NodeMaintenanceTest {
     private static final String IN = "answered_by: 'n1' node: 'n2' reachable: true maintenance { node: 'n2' } ";
-    private static final String GIVEN_AWAY = IN
-            + "leader: 'n3' gateways { segment: 'p2' addresses: '10.20.0.252' home: 'n2' owner: 'n1' answered: true } ";
 
     private static final String ROUTES =
             IN + "departure_phase: DEPARTURE_PHASE_ROUTES departure_detail: 'its routes are still announced'";
@@ -71,12 +69,6 @@ class NodeMaintenanceTest {
     }
 
     @Test
-    void nodeOfAnOlderReleaseHasLeftOnceItIsIdle() throws TextFormat.ParseException {
-        progress(GIVEN_AWAY + "packets: 7 packets_age_millis: 9000", GIVEN_AWAY + "packets: 7");
-        run("node maintenance on n2").endsWith(ExitCode.SUCCESS).prints("waiting: ");
-    }
-
-    @Test
     void nodeWithoutRoutesReportsNoAnnouncement() throws TextFormat.ParseException {
         progress("node: 'n2' reachable: true leader: 'n3' without_bgp: true serving: true announced: true");
         CommandResult ran =
@@ -91,19 +83,6 @@ class NodeMaintenanceTest {
         assertEquals("""
             do not restart n2 yet: its routes are still announced. It stays in maintenance; repeat the command to keep waiting
             """, ran.out());
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "leader: 'n3'",
-                "packets: 7 leader: 'n2'",
-                "packets: 7 leader: 'n3' announced: true",
-                "packets: 7 leader: 'n3' incomplete_tables: 'n3 is filling'"
-            })
-    void nodeOfAnOlderReleaseMustNotRestartEarly(String fields) throws TextFormat.ParseException {
-        progress(IN + fields + " packets_age_millis: 9000", IN + fields);
-        run("node maintenance on n2 --timeout 2s").endsWith(ExitCode.FAILURE).prints("may not have moved");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.quorumlb.lbctl;
 
+import com.google.rpc.ErrorInfo;
+import com.google.protobuf.Any;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,7 +34,9 @@ import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolGuards;
 import io.quorumlb.proto.v1.RunningHandover;
 import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
+import io.quorumlb.proto.v1.UpdateMemberResponse;
 import io.quorumlb.proto.v1.UpdatePoolRequest;
 import io.quorumlb.proto.v1.UpdatePoolResponse;
 import java.util.List;
@@ -170,7 +174,8 @@ class ObjectCommandsTest {
 
     @Test
     void missingObjectIsReported() {
-        node.fails("ListPools", Status.NOT_FOUND.withDescription("pool 'wbe' does not exist"));
+        node.fails("ListPools", com.google.rpc.Status.newBuilder().setCode(Status.Code.NOT_FOUND.value()).setMessage("pool 'wbe' does not exist")
+.addDetails(Any.pack(ErrorInfo.newBuilder().putMetadata("kind", "pool").putMetadata("name", "wbe").build())).build());
         CommandResult.at(node, "pool show wbe")
                 .endsWith(ExitCode.FAILURE)
                 .prints("pool 'wbe' does not exist; list the existing objects and check the name")
@@ -307,22 +312,47 @@ class ObjectCommandsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("sets")
-    void setFallsBackToApplyWithTheDesiredObject(String line, String list, Message present, Message requested) {
-        // A released node has no update RPCs.
+    void setSendsTheDesiredObject(String line, String list, Message present, ApplyRequest requested) {
         node.answers(list, present)
                 .answers("Apply", DONE)
-                .fails("UpdatePool", Status.UNIMPLEMENTED)
-                .fails("UpdateMember", Status.UNIMPLEMENTED);
+                .answers(
+                        "UpdatePool",
+                        UpdatePoolResponse.newBuilder()
+                                .setRevision(18)
+                                .addAllChanges(DONE.getChangesList())
+                                .build())
+                .answers(
+                        "UpdateMember",
+                        UpdateMemberResponse.newBuilder()
+                                .setRevision(18)
+                                .addAllChanges(DONE.getChangesList())
+                                .build());
         CommandResult.at(node, line)
                 .endsWith(ExitCode.SUCCESS)
                 .writes("set pool web: min_eligible 1 -> 2\n1 change, revision 18\n");
         assertEquals(
                 List.of(requested),
-                node.requests().stream().filter(ApplyRequest.class::isInstance).toList());
+                node.requests().stream().flatMap(ObjectCommandsTest::asApply).toList());
+    }
+
+    private static Stream<ApplyRequest> asApply(Object request) {
+        var apply = ApplyRequest.newBuilder();
+        return switch (request) {
+            case ApplyRequest sent -> Stream.of(sent);
+            case UpdatePoolRequest sent ->
+                Stream.of(apply.setSite(Site.newBuilder().addPools(sent.getPool()))
+                        .setOptions(sent.getOptions())
+                        .build());
+            case UpdateMemberRequest sent ->
+                Stream.of(apply.setSite(Site.newBuilder().addMembers(sent.getMember()))
+                        .setOptions(sent.getOptions())
+                        .build());
+            default -> Stream.empty();
+        };
     }
 
     @Test
-    void poolSetSendsTheChangedFieldsAndPrintsTheSameJsonAsApply() {
+    void poolSetSendsTheChangedFields() {
         Pool overridden = web().setOverride(GuardOverride.newBuilder().setBaseGeneration(4))
                 .build();
         node.answers(
@@ -336,19 +366,16 @@ class ObjectCommandsTest {
                         UpdatePoolResponse.newBuilder()
                                 .setRevision(18)
                                 .addAllChanges(DONE.getChangesList())
-                                .build())
-                .fails("UpdatePool", Status.UNIMPLEMENTED)
-                .answers("Apply", DONE);
+                                .build());
         String line = "pool set web --min-eligible 2 --rise 4 --fall 3 --flap-limit 0 --unlabel old -o json";
 
-        String updated = CommandResult.at(node, line).endsWith(ExitCode.SUCCESS).out();
+        CommandResult.at(node, line).endsWith(ExitCode.SUCCESS);
 
         var request = (UpdatePoolRequest) node.requests().getLast();
         assertEquals(
                 List.of("monitor.rise", "guards.flap_limit", "min_eligible", "labels"),
                 request.getUpdateMask().getPathsList());
         assertEquals(17, request.getOptions().getExpectedRevision());
-        CommandResult.at(node, line).endsWith(ExitCode.SUCCESS).writes(updated);
     }
 
     @Test

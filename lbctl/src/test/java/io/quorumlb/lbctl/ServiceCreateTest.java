@@ -18,7 +18,6 @@ import io.quorumlb.proto.v1.ObjectChange;
 import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Segment;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,7 +46,7 @@ class ServiceCreateTest {
                         "GetClusterStatus",
                         GetClusterStatusResponse.newBuilder()
                                 .setFeatureLevel(featureLevel)
-                                .addNodes(nodeAt("n1", 2))
+                                .addNodes(nodeAt("n1", 7))
                                 .addNodes(nodeAt("n2", featureLevel))
                                 .build());
     }
@@ -121,7 +120,7 @@ class ServiceCreateTest {
         "192.0.2.50:all --probe-port 9000, 192.0.2.21:9000"
     })
     void memberWithoutAPortGetsThePortThatItServes(String vip, String expected) {
-        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+        try (var node = node(7, segment("lan", "192.0.2.0/24", ""))) {
             node.answers("Apply", created(4));
             CommandResult.at(node, "service create web %s 192.0.2.21 --wait committed".formatted(vip))
                     .endsWith(ExitCode.SUCCESS);
@@ -132,20 +131,18 @@ class ServiceCreateTest {
 
     @Test
     void hostNameIsResolvedAndNamesItsMember() {
-        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+        try (var node = node(7, segment("lan", "192.0.2.0/24", ""))) {
             node.answers("Apply", created(4));
             CommandResult.at(node, CREATE + SeveralAddresses.MEMBER).endsWith(ExitCode.SUCCESS);
             var member = applied(node).getLast().getSite().getMembers(0);
-            assertEquals(
-                    List.of("member.test", "192.0.2.21:80", "lan"),
-                    List.of(member.getName(), member.getAddress(), member.getSegment()));
+            assertEquals(List.of("member.test", "192.0.2.21:80"), List.of(member.getName(), member.getAddress()));
         }
     }
 
     @ParameterizedTest
     @CsvSource({"192.0.2.21:80, true", "192.0.2.21:8100, false", "192.0.2.21, false"})
     void memberPortOutsideTheRangeGetsAWarning(String member, boolean warns) {
-        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+        try (var node = node(7, segment("lan", "192.0.2.0/24", ""))) {
             node.answers("Apply", created(4));
             CommandResult ran = CommandResult.at(node, "service create web 192.0.2.50:8000-8100 --dry-run " + member)
                     .endsWith(ExitCode.SUCCESS);
@@ -156,7 +153,7 @@ class ServiceCreateTest {
     @ParameterizedTest
     @ValueSource(strings = {"", " --dry-run"})
     void warningOfTheClusterIsPrintedOnce(String option) {
-        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+        try (var node = node(7, segment("lan", "192.0.2.0/24", ""))) {
             node.answers(
                     "Apply", created(4).toBuilder().addWarnings("take care").build());
             CommandResult ran =
@@ -169,10 +166,10 @@ class ServiceCreateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10.1.0.5, rack", "192.0.2.21, lan", "203.0.113.7, lan", "203.0.113.7 --segment rack, rack"})
-    void memberGetsItsOwnSegmentOrElseTheRoutedSegmentOfTheVip(String member, String expected) {
+    @CsvSource({"203.0.113.7, ''", "203.0.113.7 --segment rack, rack"})
+    void clusterChoosesTheSegmentUnlessOneIsGiven(String member, String expected) {
         try (var node =
-                node(2, segment("rack", "10.1.0.0/24", "10.1.0.1"), segment("lan", "192.0.2.0/24", "192.0.2.1"))) {
+                node(7, segment("rack", "10.1.0.0/24", "10.1.0.1"), segment("lan", "192.0.2.0/24", "192.0.2.1"))) {
             node.answers("Apply", created(4));
             CommandResult.at(node, CREATE + member).endsWith(ExitCode.SUCCESS);
             assertEquals(
@@ -188,7 +185,7 @@ class ServiceCreateTest {
         "192.0.2.21 --protocol udp --monitor tcp, ON_FAILURE_UNSPECIFIED"
     })
     void tcpServiceDrainsFailedMembersByDefault(String arguments, OnFailure expected) {
-        try (var node = node(3, segment("lan", "192.0.2.0/24", ""))) {
+        try (var node = node(7, segment("lan", "192.0.2.0/24", ""))) {
             node.answers("Apply", created(4));
             CommandResult.at(node, CREATE + arguments).endsWith(ExitCode.SUCCESS);
             assertEquals(expected, applied(node).getLast().getSite().getPools(0).getOnFailure());
@@ -201,7 +198,7 @@ class ServiceCreateTest {
         "--balance hash --max-connections 0, BALANCE_METHOD_UNSPECIFIED, 0"
     })
     void balanceSettingsAreSentUnlessTheyAreTheDefaults(String arguments, BalanceMethod method, int limit) {
-        try (var node = node(3, segment("lan", "192.0.2.0/24", ""))) {
+        try (var node = node(7, segment("lan", "192.0.2.0/24", ""))) {
             node.answers("Apply", created(4));
             CommandResult.at(node, CREATE + "192.0.2.21 " + arguments).endsWith(ExitCode.SUCCESS);
             var pool = applied(node).getLast().getSite().getPools(0);
@@ -215,7 +212,7 @@ class ServiceCreateTest {
         "--tcp-idle-timeout 60m --udp-idle-timeout 1m --affinity-timeout 0, 0, 0, 0"
     })
     void timeoutsAreSentUnlessTheyAreTheDefaults(String arguments, int tcp, int udp, int affinity) {
-        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+        try (var node = node(7, segment("lan", "192.0.2.0/24", ""))) {
             node.answers("Apply", created(4));
             CommandResult.at(node, CREATE + "192.0.2.21 " + arguments).endsWith(ExitCode.SUCCESS);
             var pool = applied(node).getLast().getSite().getPools(0);
@@ -229,30 +226,12 @@ class ServiceCreateTest {
     }
 
     @Test
-    void memberWithoutOneFittingSegmentIsRejectedWithTheRemedy() {
-        try (var none = node(2);
-                var unrouted = node(2, segment("lan", "192.0.2.0/24", ""));
-                var two = node(2, segment("a", "10.1.0.0/24", "10.1.0.1"), segment("b", "10.2.0.0/24", "10.2.0.1"))) {
-            Map.of(
-                            none,
-                            "has no segment",
-                            unrouted,
-                            "no segment has an IPv4 router: correct the address, or run 'lbctl segment set lan --router",
-                            two,
-                            "with --segment")
-                    .forEach((node, message) -> CommandResult.at(node, CREATE + "203.0.113.7")
-                            .endsWith(ExitCode.FAILURE)
-                            .prints(message));
-        }
-    }
-
-    @Test
     void concurrentWriteRepeatsTheCheckBeforeTheWrite() {
         var conflict = com.google.rpc.Status.newBuilder()
                 .setCode(Status.Code.ABORTED.value())
                 .setMessage("the configuration has changed")
                 .addDetails(Any.pack(ErrorInfo.newBuilder().setReason("CHANGED").build()));
-        try (var node = node(2, segment("lan", "192.0.2.0/24", ""))) {
+        try (var node = node(7, segment("lan", "192.0.2.0/24", ""))) {
             node.answers("Apply", created(4))
                     .fails("Apply", conflict.build())
                     .answers("Apply", created(5))
@@ -273,21 +252,14 @@ class ServiceCreateTest {
     /** An older node would ignore the field and report success. */
     @ParameterizedTest
     @CsvSource({
-        CREATE + "192.0.2.21, Pool.forwarding",
-        "pool create web --forwarding direct, Pool.forwarding",
-        "pool create web --on-failure drain, Pool.on_failure",
-        "pool create web --tcp-idle-timeout 2h, Pool.tcp_idle_timeout_millis",
-        "pool create web --udp-idle-timeout 5m, Pool.udp_idle_timeout_millis",
-        "pool create web --affinity-timeout 5m, Pool.affinity_timeout_millis",
-        "pool create web --probe-address member, HealthMonitor.address",
-        "listener create web 192.0.2.50:80 --pool web --connection-rate 9, Listener.max_new_connections_per_second",
-        "segment create lan 192.0.2.0/24 --router 192.0.2.1, Segment.router"
+        CREATE + "192.0.2.21 --connect-attempts 1, Pool.connect_attempts",
+        "pool create web --connect-attempts 1, Pool.connect_attempts"
     })
     void newFieldIsNeverSentToAClusterWithAnOlderNode(String line, String field) {
-        try (var node = node(1, segment("lan", "192.0.2.0/24", ""))) {
+        try (var node = node(6, segment("lan", "192.0.2.0/24", ""))) {
             CommandResult.at(node, line)
                     .endsWith(ExitCode.FAILURE)
-                    .prints(field + " needs feature level 2, but the cluster is at level 1: upgrade or start n2 first");
+                    .prints(field + " needs feature level 7, but the cluster is at level 6: upgrade or start n2 first");
             assertEquals(List.of(), node.requestIds());
         }
     }

@@ -114,16 +114,6 @@ class ServicePortsViewTest {
     }
 
     @Test
-    void listenersOfAnOlderNodeAreGroupedByName() {
-        var tcp = port(80, ServiceState.SERVICE_STATE_SERVING, 2).clearService();
-        var udp = tcp.clone();
-        udp.getListenerBuilder().setName("web-udp").setProtocol(Protocol.PROTOCOL_UDP);
-        serve(tcp, udp.addNotes("full: a"));
-        assertStatus(
-                "status", ExitCode.SUCCESS, "web +serving +2/2 .* tcp,udp 192.0.2.50:80", "web: port 80/udp: full: a");
-    }
-
-    @Test
     void explainStartsWithTheDeadPortAndFails() {
         var response = ExplainMemberResponse.newBuilder().setEffectiveWeight(100);
         response.getMemberBuilder().setPool("web").setName("a");

@@ -141,7 +141,7 @@ class TableWidthTest {
                         proven: true proven_by: 'n1' missing { node: 'n3' reason: 'not heard for 4.2 s' }"""),
                 sample("pool upgrade web", "UpgradePool", UpgradePoolResponse.newBuilder(), """
                         plan { whole: 65536 slots: 65536 slots_before: 1024
-                               members { member: 'be1' slots: 65536 gained: 65536 lost: 65536 broken: 65536 }
+                               members { member: 'be1' slots: 65536 gained: 65536 lost: 65536 }
                                nodes { node: 'n2' reason: 'has not reported the new slot table yet' } }"""));
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
-import io.grpc.Status;
 import io.quorumlb.lbctl.output.TrafficText;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.proto.v1.GetTrafficRequest;
@@ -74,12 +73,6 @@ class TrafficCommandsTest {
                         "services: ['wiki', 'media'] label_selector: 'team=pay' node: 'n1' include_members: true",
                         GetTrafficRequest.class),
                 node.requests().getLast());
-    }
-
-    @Test
-    void topNamesAnAlternativeOnAnOlderNode() {
-        node.fails("GetTraffic", Status.UNIMPLEMENTED);
-        CommandResult.at(node, "top --once").endsWith(ExitCode.FAILURE).prints("use 'lbctl listener stats'");
     }
 
     @Test

@@ -154,7 +154,6 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
                 && !present.containsAll(rules.throughPair().of(address)));
         Set<IpAddress> joined = MulticastGroups.joined(name);
         addresses.removeIf(address -> address instanceof Ipv6Address ipv6 && !joined.contains(group(ipv6)));
-        // Release 0.3 has left no filters for tagged frames, which must not count as an outage.
         boolean guarded = all.guards().contains(RedirectRules.VLAN_GUARD);
         Set<U32Filter> desired = desired(rules, addresses, guarded);
         boolean exact = (guarded || !GUARD_SUPPORTED.get())

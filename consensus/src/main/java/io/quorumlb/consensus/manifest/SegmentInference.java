@@ -77,8 +77,7 @@ public final class SegmentInference {
                 .map(Segment::name)
                 .or(() -> choice.find(address, vipsByPool.computeIfAbsent(entry.pool(), this::vipsOf)))
                 .orElseThrow(() -> new InvalidFieldException(
-                        "members[%s].segment".formatted(Manifest.name(entry)),
-                        choice.describeFailure(address, "the field segment")));
+                        "members[%s].segment".formatted(Manifest.name(entry)), choice.describeFailure(address)));
     }
 
     private List<IpAddress> vipsOf(String pool) {

@@ -7,7 +7,6 @@ import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.machine.command.RejectionDetail;
 import io.quorumlb.consensus.machine.command.Rejections;
-import io.quorumlb.legacy.LegacyTexts;
 import io.quorumlb.proto.v1.Refused;
 import java.util.List;
 import java.util.Optional;
@@ -37,14 +36,6 @@ class RejectionDetailCodecTest {
                     .setMessage("reworded")
                     .build();
             assertEquals(rejection.detail(), OutcomeCodec.fromWire(reworded).detail());
-        }
-    }
-
-    @Test
-    void messagesKeepTheFormThatOlderClientsParse() {
-        for (Rejected rejection : REJECTIONS) {
-            assertEquals(
-                    OutcomeCodec.toWire(rejection).getDetailsMap(), LegacyTexts.rejectionDetails(rejection.message()));
         }
     }
 

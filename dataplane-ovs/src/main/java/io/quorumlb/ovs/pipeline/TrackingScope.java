@@ -46,8 +46,7 @@ public final class TrackingScope {
     public Relevance relevance(ConnectionEntry entry) {
         ServedListener listener = listeners.get(entry.listener());
         ServedPool pool = pools.get(entry.pool());
-        // Only releases before 1.0.0 have left entries of source NAT pools.
-        if (listener == null || pool == null || pool.forwarding() == Forwarding.SOURCE_NAT) {
+        if (listener == null || pool == null) {
             return Relevance.OBSOLETE;
         }
         boolean always =

@@ -61,14 +61,6 @@ class TrackingScopeTest {
     }
 
     @Test
-    void sourceNatEntriesOfEarlierReleasesAreObsolete() {
-        TrackingScope scope = scope(idle(Forwarding.SOURCE_NAT), FIRST);
-
-        assertTrue(scope.isEmpty());
-        assertEquals(OBSOLETE, scope.relevance(entry(TCP, 1, 0x0a01_000b)));
-    }
-
-    @Test
     void listenerWithUdpAffinityAlwaysTracksItsUdpFlows() {
         TrackingScope scope = scope(
                 idle(Forwarding.NAT),

@@ -4,12 +4,10 @@ import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.ca.Validity;
 import io.quorumlb.lbctl.file.AtomicFiles;
 import io.quorumlb.lbctl.output.ExpiryText;
-import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.proto.v1.CertificateRenewal;
 import io.quorumlb.proto.v1.ClusterNode;
-import io.quorumlb.proto.v1.GetNodeStatusRequest;
 import io.quorumlb.proto.v1.ListNodesRequest;
 import io.quorumlb.proto.v1.NodeCertificates;
 import io.quorumlb.proto.v1.RenewCertificatesRequest;
@@ -62,25 +60,12 @@ final class ClusterRenewal {
     private List<NodeCertificates> send(List<CertificateRenewal> renewals) {
         var request =
                 RenewCertificatesRequest.newBuilder().addAllRenewals(renewals).build();
-        try {
-            List<NodeCertificates> nodes =
-                    session.query(stub -> stub.renewCertificates(request)).getNodesList();
-            nodes.stream()
-                    .filter(node -> !node.getError().isEmpty())
-                    .forEach(node -> errors.putIfAbsent(node.getNode(), node.getError()));
-            return nodes;
-        } catch (CommandFailure e) {
-            if (!e.isUnimplemented()) {
-                throw e;
-            }
-            String node = session.query(stub -> stub.getNodeStatus(GetNodeStatusRequest.getDefaultInstance()))
-                    .getStatus()
-                    .getNode();
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    "node %s: its version cannot receive certificates; upgrade it and repeat the renewal"
-                            .formatted(node));
-        }
+        List<NodeCertificates> nodes =
+                session.query(stub -> stub.renewCertificates(request)).getNodesList();
+        nodes.stream()
+                .filter(node -> !node.getError().isEmpty())
+                .forEach(node -> errors.putIfAbsent(node.getNode(), node.getError()));
+        return nodes;
     }
 
     private List<PresentedCertificate> verify(List<NodeCertificates> nodes, X509Certificate issuer) {

@@ -94,7 +94,7 @@ final class TurnDrain {
                 .toList();
         taken = available.stream().map(member -> Turn.path(member.getMember())).collect(Collectors.toSet());
         protectedPools = available.stream()
-                .filter(member -> !isOverridden(member))
+                .filter(member -> !member.getDisruptionAllowed())
                 .map(member -> targets.pool(Turn.path(member.getMember())))
                 .distinct()
                 .toList();
@@ -105,11 +105,6 @@ final class TurnDrain {
                                 .formatted(reason, capacity.pool().getName()))
                         .stream())
                 .findFirst();
-    }
-
-    /** A node of release 1.0.0 does not report overrides. Its guard then decides alone. */
-    private static boolean isOverridden(ExplainMemberResponse member) {
-        return !member.hasDisruptionAllowed() || member.getDisruptionAllowed();
     }
 
     private Stream<SpareCapacity> capacities() {

@@ -47,7 +47,7 @@ public final class ServiceFilter {
      */
     public ListServicesResponse read(ControlServiceBlockingStub stub) {
         ListServicesResponse all = stub.listServices(ListServicesRequest.getDefaultInstance());
-        List<ServiceStatus> listeners = ServiceStatuses.withServiceNames(all.getServicesList());
+        List<ServiceStatus> listeners = all.getServicesList();
         Set<String> selected = new HashSet<>();
         (names.isEmpty() ? listeners.stream() : names.stream().flatMap(name -> select(listeners, name).stream()))
                 .forEach(status -> selected.add(status.getListener().getName()));

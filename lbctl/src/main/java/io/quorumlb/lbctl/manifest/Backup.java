@@ -121,7 +121,7 @@ public final class Backup implements SessionCommand {
                         .build()));
         byte[] state = decompressed(response);
         List<String> omitted = response.getOmittedSecretsList();
-        if (omitSecrets && hasSecrets(snapshot(state), omitted)) {
+        if (omitSecrets && hasSecrets(snapshot(state))) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
                     "node %s is too old to omit all secrets, so nothing was written; upgrade it, or encrypt the backup with --passphrase-file"
@@ -164,13 +164,12 @@ public final class Backup implements SessionCommand {
         }
     }
 
-    private static boolean hasSecrets(ClusterSnapshot state, List<String> omitted) {
-        return (state.getWebhooks().getWebhooksCount() > 0 && omitted.isEmpty())
-                || Stream.concat(
-                                state.getPoolsList().stream(),
-                                state.getRevisionsList().stream().flatMap(revision -> revision.getPoolsList().stream()))
-                        .anyMatch(pool ->
-                                !MonitorSecrets.omitted(pool.getMonitor()).equals(pool.getMonitor()));
+    /** The previous release masks fewer secrets. */
+    private static boolean hasSecrets(ClusterSnapshot state) {
+        return Stream.concat(
+                        state.getPoolsList().stream(),
+                        state.getRevisionsList().stream().flatMap(revision -> revision.getPoolsList().stream()))
+                .anyMatch(pool -> !MonitorSecrets.omitted(pool.getMonitor()).equals(pool.getMonitor()));
     }
 
     private Path path() {

@@ -6,7 +6,7 @@ import io.quorumlb.client.manifest.ManifestPosition;
 import io.quorumlb.client.manifest.ManifestReader;
 import io.quorumlb.client.manifest.ManifestSource;
 import io.quorumlb.lbctl.file.InputFile;
-import io.quorumlb.lbctl.object.SegmentFinder;
+import io.quorumlb.lbctl.object.ObjectPages;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.output.View;
 import io.quorumlb.lbctl.run.CommandFailure;
@@ -76,7 +76,7 @@ final class ManifestOption {
      * @throws CommandFailure with the line number, if the manifest is invalid
      */
     ApplyRequest.Builder read(Session session) {
-        return read(session, files -> ManifestReader.readRequest(files, () -> SegmentFinder.readNodes(session)));
+        return read(session, files -> ManifestReader.readRequest(files, () -> ObjectPages.nodeAddresses(session)));
     }
 
     /** Returns the request that a reader makes of the files. */

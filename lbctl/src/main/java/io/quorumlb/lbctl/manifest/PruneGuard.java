@@ -34,22 +34,13 @@ final class PruneGuard {
      * @throws CommandFailure with the listeners and the next step
      */
     static void check(Session session, Site site, String selector) {
-        List<Listener> served;
+        List<Listener> served = session.read(services()).getServicesList().stream()
+                .filter(PruneGuard::hasClients)
+                .map(ServiceStatus::getListener)
+                .toList();
         SortedSet<String> owned = new TreeSet<>();
-        try {
-            served = session.read(services()).getServicesList().stream()
-                    .filter(PruneGuard::hasClients)
-                    .map(ServiceStatus::getListener)
-                    .toList();
-            if (!selector.isEmpty()) {
-                session.read(listeners(selector)).getListenersList().forEach(listener -> owned.add(listener.getName()));
-            }
-        } catch (CommandFailure failure) {
-            if (failure.isUnimplemented()) {
-                // Nodes of release 0.1 lack the RPC.
-                return;
-            }
-            throw failure;
+        if (!selector.isEmpty()) {
+            session.read(listeners(selector)).getListenersList().forEach(listener -> owned.add(listener.getName()));
         }
         List<Listener> inScope = served.stream()
                 .filter(listener -> selector.isEmpty() || owned.contains(listener.getName()))

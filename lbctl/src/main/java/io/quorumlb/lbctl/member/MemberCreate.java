@@ -3,7 +3,6 @@ package io.quorumlb.lbctl.member;
 import io.quorumlb.lbctl.object.AddressName;
 import io.quorumlb.lbctl.object.MemberSetupHint;
 import io.quorumlb.lbctl.object.ObjectPages;
-import io.quorumlb.lbctl.object.SegmentFinder;
 import io.quorumlb.lbctl.option.BalanceOptions;
 import io.quorumlb.lbctl.option.CountConverter;
 import io.quorumlb.lbctl.option.HostPort;
@@ -15,7 +14,6 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.WriteCommand;
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.CreateMemberRequest;
 import io.quorumlb.proto.v1.CreateMemberResponse;
@@ -103,7 +101,7 @@ public final class MemberCreate implements WriteCommand {
                 .setName(name)
                 .setAddress(address)
                 .setPool(pool)
-                .setSegment(segment.orElseGet(() -> findSegment(session, address)))
+                .setSegment(segment.orElse(""))
                 .setStaticMac(mac)
                 .setPriority(priority)
                 .setAdmin(AdminState.ADMIN_STATE_ENABLED)
@@ -167,10 +165,5 @@ public final class MemberCreate implements WriteCommand {
 
     private static CommandFailure usage(String message) {
         return new CommandFailure(ExitCode.USAGE, message);
-    }
-
-    private static String findSegment(Session session, String address) {
-        IpAddress member = HostPort.parse("ADDRESS:PORT", address).address();
-        return SegmentFinder.read(session).find(member, Optional.empty());
     }
 }

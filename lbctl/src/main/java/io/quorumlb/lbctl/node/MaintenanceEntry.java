@@ -1,17 +1,12 @@
 package io.quorumlb.lbctl.node;
 
 import io.quorumlb.proto.v1.GetNodeMaintenanceResponse;
-import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Prints the progress that the cluster reports for a node entering maintenance. */
 final class MaintenanceEntry extends MaintenanceProgress {
-    /** Releases before 1.2.0 report no progress. Their nodes have left after this time without packets. */
-    private static final Duration LEGACY_IDLE_TIME = Duration.ofSeconds(5);
 
     private String pending = "";
-    private long packets = -1;
-    private long idleSinceNanos;
 
     MaintenanceEntry(Consumer<String> reporter) {
         super(reporter);
@@ -24,7 +19,7 @@ final class MaintenanceEntry extends MaintenanceProgress {
             return false;
         }
         pending = switch (response.getDeparturePhase()) {
-            case DEPARTURE_PHASE_UNSPECIFIED -> isIdle(response) ? "" : "its traffic or leadership may not have moved";
+            case DEPARTURE_PHASE_UNSPECIFIED -> "the responding node reports no progress";
             case DEPARTURE_PHASE_UNCONFIRMED -> {
                 reportOnce("warning: its remaining traffic is unknown: " + response.getDepartureDetail());
                 yield "";
@@ -35,20 +30,6 @@ final class MaintenanceEntry extends MaintenanceProgress {
             reportOnce("waiting: " + pending);
         }
         return pending.isEmpty();
-    }
-
-    private boolean isIdle(GetNodeMaintenanceResponse response) {
-        long readNanos = System.nanoTime()
-                - Duration.ofMillis(response.getPacketsAgeMillis()).toNanos();
-        if (response.getPackets() != packets || !response.hasPackets()) {
-            packets = response.getPackets();
-            idleSinceNanos = readNanos;
-        }
-        return (response.getWitness() || readNanos - idleSinceNanos >= LEGACY_IDLE_TIME.toNanos())
-                && !response.getAnnounced()
-                && response.getIncompleteTablesCount() == 0
-                && !response.getLeader().isEmpty()
-                && !response.getLeader().equals(response.getNode());
     }
 
     @Override

@@ -114,7 +114,7 @@ public final class NodeMaintenanceCommand implements WriteCommand {
                 session.report("VIPs do not return by themselves: 'lbctl vip rebalance' would move " + moves);
             }
         } catch (CommandFailure _) {
-            // The maintenance has ended, and an older node has no owned VIPs.
+            // The maintenance has ended, so a missing hint must not fail the command.
         }
     }
 

@@ -3,8 +3,6 @@ package io.quorumlb.lbctl.object;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.Message;
-import io.grpc.Status;
-import io.quorumlb.client.RejectedException;
 import io.quorumlb.lbctl.output.ApplyView;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
@@ -46,8 +44,8 @@ public record ObjectUpdate<T extends Message>(T before, T after, long revision) 
     }
 
     /**
-     * Sends the changed fields through an update RPC. Uses {@link #apply} if the node predates that RPC, and if nothing
-     * differs, which a field mask cannot express.
+     * Sends the changed fields through an update RPC. Uses {@link #apply} if nothing differs,
+     * which a field mask cannot express.
      *
      * @param rpc sends the updated object with the mask and the options
      */
@@ -56,15 +54,8 @@ public record ObjectUpdate<T extends Message>(T before, T after, long revision) 
         if (paths.isEmpty()) {
             return apply(stub);
         }
-        try {
-            return ApplyView.convert(
-                    rpc.apply(FieldMask.newBuilder().addAllPaths(paths).build(), precondition()));
-        } catch (RejectedException e) {
-            if (e.code() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
-            return apply(stub);
-        }
+        return ApplyView.convert(
+                rpc.apply(FieldMask.newBuilder().addAllPaths(paths).build(), precondition()));
     }
 
     private WriteOptions precondition() {

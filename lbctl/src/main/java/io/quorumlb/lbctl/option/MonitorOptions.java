@@ -1,11 +1,11 @@
 package io.quorumlb.lbctl.option;
 
-import io.quorumlb.client.manifest.MonitorDefaults;
 import io.quorumlb.lbctl.output.EnumNames;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.MonitorType;
 import io.quorumlb.proto.v1.ProbeAddress;
 import io.quorumlb.proto.v1.ProbeTls;
+import io.quorumlb.service.DefaultMonitor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +106,7 @@ public final class MonitorOptions {
     public HealthMonitor newMonitor() {
         // The options are checked against the type, so its default comes first.
         MonitorType initial = type.isEmpty() ? MonitorType.MONITOR_TYPE_HTTP : MonitorType.MONITOR_TYPE_UNSPECIFIED;
-        return MonitorDefaults.fill(
+        return DefaultMonitor.fill(
                 applyTo(HealthMonitor.newBuilder().setType(initial).build()));
     }
 

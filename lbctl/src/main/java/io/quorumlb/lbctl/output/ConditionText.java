@@ -7,12 +7,10 @@ import java.util.List;
 public final class ConditionText {
     private ConditionText() {}
 
-    /** Returns one line per problem, ending in its doctor code. A node before release 1.0.0 sends no codes. */
+    /** Returns one line per problem, ending in its doctor code. */
     public static List<String> lines(NodeReport report) {
-        return report.getConditionsCount() == 0
-                ? report.getProblemsList()
-                : report.getConditionsList().stream()
-                        .map(condition -> "%s [%s]".formatted(condition.getText(), condition.getCode()))
-                        .toList();
+        return report.getConditionsList().stream()
+                .map(condition -> "%s [%s]".formatted(condition.getText(), condition.getCode()))
+                .toList();
     }
 }

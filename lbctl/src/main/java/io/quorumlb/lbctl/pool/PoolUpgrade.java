@@ -59,9 +59,9 @@ public final class PoolUpgrade implements SessionCommand {
     @Option(names = "--cancel", description = "Cancel the pending upgrade.")
     private boolean cancel;
 
-    @Option(
-            names = "--yes",
-            description = "Proceed even if a node of an earlier release predicts that connections break.")
+    /** Scripts may still pass it. */
+    @Option(names = "--yes", hidden = true)
+    @SuppressWarnings("UnusedVariable")
     private boolean yes;
 
     @Mixin
@@ -75,7 +75,7 @@ public final class PoolUpgrade implements SessionCommand {
                     ExitCode.USAGE,
                     "--cancel cannot be combined with other options: 'lbctl pool upgrade %s --cancel'".formatted(name));
         }
-        var request = UpgradePoolRequest.newBuilder().setPool(name).setMayBreak(yes);
+        var request = UpgradePoolRequest.newBuilder().setPool(name);
         algorithm.ifPresent(given -> request.setAlgorithm(parseAlgorithm(given)));
         slots.ifPresent(request::setSlots);
         if (cancel) {
@@ -91,11 +91,7 @@ public final class PoolUpgrade implements SessionCommand {
             return ExitCode.SUCCESS;
         }
         UpgradePoolResponse planned = session.query(stub -> stub.upgradePool(dryRun));
-        if (planned.getPlan().getBroken() > 0 && !yes) {
-            session.print(planned, view);
-            session.report("nothing was changed, because connections would break; add --yes to proceed");
-            return ExitCode.FAILURE;
-        }
+
         session.waits().allowLonger(UPGRADE_MAX);
         WaitLevel level = wait.level(WaitLevel.INSTALLED);
         ExitCode exitCode = session.checked()

@@ -38,14 +38,8 @@ record UpgradeView(String pool, boolean changeRequested) implements View<Upgrade
         }
         PoolUpgradePlan plan = response.getPlan();
         page.line("pool %s: %s".formatted(pool, describe(plan)));
-        page.line("%s of the slots move to another member; %s connections are kept"
-                .formatted(percent(plan.getMoved(), plan), plan.getBroken() == 0 ? "all" : "most"));
-        if (plan.getBroken() > 0) {
-            page.line(new Cell(
-                    "about %s of the connections break: each new slot replaces %d and remembers only one of their members"
-                            .formatted(percent(plan.getBroken(), plan), plan.getSlotsBefore() / plan.getSlots()),
-                    Cell.Tone.BAD));
-        }
+        page.line("%s of the slots move to another member; all connections are kept"
+                .formatted(percent(plan.getMoved(), plan)));
         page.blankLine().table(members(plan)).blankLine();
         page.line("per switch: %d slot flows instead of %d (%s); all pools use %d of %d"
                 .formatted(
@@ -91,17 +85,14 @@ record UpgradeView(String pool, boolean changeRequested) implements View<Upgrade
     }
 
     private static Table members(PoolUpgradePlan plan) {
-        Table table = new Table("MEMBER", ">SLOTS", ">AFTER", ">GAINS", ">GIVES", ">BREAKS");
+        Table table = new Table("MEMBER", ">SLOTS", ">AFTER", ">GAINS", ">GIVES");
         for (UpgradedMember member : plan.getMembersList()) {
             table.row(
                     Cell.of(member.getMember()),
                     Cell.of(member.getSlotsBefore()),
                     Cell.of(member.getSlots()),
                     Cell.of(percent(member.getGained(), plan)),
-                    Cell.of(percent(member.getLost(), plan)),
-                    member.getBroken() == 0
-                            ? Cell.of("-")
-                            : new Cell(percent(member.getBroken(), plan), Cell.Tone.BAD));
+                    Cell.of(percent(member.getLost(), plan)));
         }
         return table;
     }

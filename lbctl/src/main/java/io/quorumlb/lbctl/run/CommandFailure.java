@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl.run;
 
-import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,12 +61,5 @@ public final class CommandFailure extends RuntimeException {
     /** Returns the message: the cause and the next step. */
     public String message() {
         return String.valueOf(getMessage());
-    }
-
-    /** Returns true if the node's version does not have the RPC. */
-    public boolean isUnimplemented() {
-        return rejection
-                .filter(details -> details.code() == Status.Code.UNIMPLEMENTED)
-                .isPresent();
     }
 }

@@ -81,7 +81,6 @@ public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment>
                 .collect(Collectors.joining(", ")));
     }
 
-    /** Older nodes do not report an owner. */
     private static boolean isFailedOver(Gateway gateway) {
         return !gateway.getOwner().isEmpty() && !gateway.getOwner().equals(gateway.getNode());
     }

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.service;
 
 import io.quorumlb.client.manifest.HostNames;
-import io.quorumlb.lbctl.object.SegmentFinder;
+import io.quorumlb.lbctl.object.ObjectPages;
 import io.quorumlb.lbctl.option.HostPort;
 import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelOptions;
@@ -19,7 +19,6 @@ import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.InstallTarget;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.Listener;
@@ -135,22 +134,15 @@ public final class ServiceCreate implements SessionCommand {
     /** Validates all arguments before it sends a request. */
     private ApplyRequest request(Session session) {
         ApplyRequest.Builder request = expand(session);
-        Site.Builder service = request.getSiteBuilder();
-        // Nodes of earlier releases do not infer the segment.
-        SegmentFinder segments = SegmentFinder.read(session);
-        Optional<IpAddress> address =
-                Optional.of(HostPort.address("VIP", service.getListeners(0).getVip()));
-        for (Member.Builder member : service.getMembersBuilderList()) {
-            member.setSegment(segment.orElseGet(() ->
-                    segments.find(HostPort.parse("MEMBER", member.getAddress()).address(), address)));
-        }
+        segment.ifPresent(
+                given -> request.getSiteBuilder().getMembersBuilderList().forEach(member -> member.setSegment(given)));
         return request.build();
     }
 
     private ApplyRequest.Builder expand(Session session) {
         try {
             ServiceTemplate service = template();
-            Site site = new HostNames(HostNames::lookUp, () -> SegmentFinder.readNodes(session))
+            Site site = new HostNames(HostNames::lookUp, () -> ObjectPages.nodeAddresses(session))
                     .resolve(service.expand(), (_, reason) -> {
                         throw usageError("MEMBER: " + reason);
                     });

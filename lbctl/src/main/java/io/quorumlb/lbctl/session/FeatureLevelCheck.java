@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl.session;
 
-import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
@@ -12,7 +11,6 @@ import io.grpc.MethodDescriptor;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
-import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.GetClusterStatusResponse;
 import io.quorumlb.proto.v1.LevelProto;
 import io.quorumlb.proto.v1.NodeStatus;
@@ -22,12 +20,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Stops a write that sets a field which some node does not know. An older node ignores unknown request fields, so it
- * would report success and, for example, create a {@code nat} pool in place of a {@code source_nat} pool.
+ * Stops a write that sets a field which some node does not know. A node of the previous release ignores unknown request
+ * fields, so it would report success without their effect.
  */
 final class FeatureLevelCheck implements ClientInterceptor {
-    /** A node that ignores this value uses it anyway. */
-    private static final EnumValueDescriptor NAT = Forwarding.FORWARDING_NAT.getValueDescriptor();
 
     private final Supplier<GetClusterStatusResponse> status;
 
@@ -47,8 +43,8 @@ final class FeatureLevelCheck implements ClientInterceptor {
                 if (request instanceof Message message && isWrite(message)) {
                     requirements(message)
                             .max(Comparator.comparingInt(Requirement::level))
-                            // Fields older than source NAT need no check, which saves their writes a request.
-                            .filter(highest -> Feature.SOURCE_NAT.isEnabledAt(highest.level()))
+                            // The previous release knows all other fields, which saves their writes a request.
+                            .filter(highest -> highest.level() == Feature.highestLevel())
                             .ifPresent(FeatureLevelCheck.this::require);
                 }
                 super.sendMessage(request);
@@ -64,7 +60,6 @@ final class FeatureLevelCheck implements ClientInterceptor {
         return switch (value) {
             case Message message ->
                 message.getAllFields().entrySet().stream()
-                        .filter(field -> !field.getValue().equals(NAT))
                         .flatMap(field ->
                                 Stream.concat(Stream.of(requirement(field.getKey())), requirements(field.getValue())));
             case List<?> values -> values.stream().flatMap(FeatureLevelCheck::requirements);

@@ -69,8 +69,8 @@ final class GuardReport {
         try {
             return Optional.of(client.readEach(NODE_TIMEOUT, stub -> stub.listGuardHolds(request))
                     .getHoldsList());
-        } catch (CommandFailure e) {
-            return e.isUnimplemented() ? Optional.of(List.of()) : Optional.empty();
+        } catch (CommandFailure _) {
+            return Optional.empty();
         }
     }
 

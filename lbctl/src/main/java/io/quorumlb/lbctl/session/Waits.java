@@ -1,7 +1,6 @@
 package io.quorumlb.lbctl.session;
 
 import com.google.protobuf.Message;
-import io.grpc.Status;
 import io.quorumlb.lbctl.option.MemberPath;
 import io.quorumlb.lbctl.output.Cell;
 import io.quorumlb.lbctl.output.NameList;
@@ -64,26 +63,14 @@ public final class Waits {
     /** Waits until the nodes have verified everything that a revision changed, and prints their state if they have not. */
     ExitCode awaitRevision(ClusterClient client, TimeBudget budget, long revision) {
         InstallTarget target = InstallTarget.ofRevision("", revision);
-        try {
-            var response = new InstallWait(client, budget, console).await(target);
-            if (response.getProven()) {
-                console.printMessage("revision %d is verified on %s"
-                        .formatted(revision, String.join(", ", response.getProvenByList())));
-            } else {
-                options.printer(console).print(response, new VerificationView(target));
-            }
-            return VerificationView.exitCode(response);
-        } catch (CommandFailure e) {
-            // Earlier releases require a pool.
-            if (e.rejection()
-                    .filter(details -> details.code() == Status.Code.INVALID_ARGUMENT)
-                    .isEmpty()) {
-                throw e;
-            }
-            console.printMessage("warning: the node's release verifies only member changes, not all of revision %d"
-                    .formatted(revision));
-            return ExitCode.SUCCESS;
+        var response = new InstallWait(client, budget, console).await(target);
+        if (response.getProven()) {
+            console.printMessage(
+                    "revision %d is verified on %s".formatted(revision, String.join(", ", response.getProvenByList())));
+        } else {
+            options.printer(console).print(response, new VerificationView(target));
         }
+        return VerificationView.exitCode(response);
     }
 
     /** Waits until the nodes have verified a pool's table and prints the state of each node. */

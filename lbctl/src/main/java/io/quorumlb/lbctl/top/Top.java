@@ -1,7 +1,6 @@
 package io.quorumlb.lbctl.top;
 
 import io.quorumlb.lbctl.listener.ServiceFilter;
-import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.SessionCommand;
@@ -52,19 +51,11 @@ public final class Top implements SessionCommand {
                 .setIncludeMembers(true)
                 .build();
         var view = new TopView(order, filter);
-        try {
-            if (once) {
-                var _ = session.show(stub -> stub.getTraffic(request), view);
-            } else {
-                session.showLive(stub -> stub.getTraffic(request), view);
-            }
-            return ExitCode.SUCCESS;
-        } catch (CommandFailure failure) {
-            throw failure.isUnimplemented()
-                    ? new CommandFailure(
-                            failure.code(),
-                            "the node's version has no traffic figures: upgrade it, or use 'lbctl listener stats'")
-                    : failure;
+        if (once) {
+            var _ = session.show(stub -> stub.getTraffic(request), view);
+        } else {
+            session.showLive(stub -> stub.getTraffic(request), view);
         }
+        return ExitCode.SUCCESS;
     }
 }

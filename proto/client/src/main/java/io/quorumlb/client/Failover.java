@@ -3,7 +3,6 @@ package io.quorumlb.client;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorumlb.client.EndpointFailure.Kind;
-import io.quorumlb.proto.v1.ControlServiceGrpc;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -229,18 +228,7 @@ final class Failover implements AutoCloseable {
                 }
                 return new CallAttempt.Failed(new EndpointFailure(node.endpoint(), Kind.MISCONFIGURED, e.getMessage()));
             }
-            if (attempt instanceof CallAttempt.Rejected(var error)
-                    && error.code() == Status.Code.UNIMPLEMENTED
-                    && request.method()
-                            .equals(ControlServiceGrpc.getLinearizableReadMethod()
-                                    .getFullMethodName())) {
-                // During a rolling upgrade another node may serve it.
-                return new CallAttempt.Failed(new EndpointFailure(
-                        node.endpoint(),
-                        Kind.MISCONFIGURED,
-                        "runs a version without linearizable reads: upgrade it",
-                        Optional.of(error.code())));
-            }
+
             if (attempt instanceof CallAttempt.Failed(var failure) && failure.kind() == Kind.UNKNOWN_OUTCOME) {
                 Duration held = WaitLimit.min(limit.used().minus(usedBefore), limits.serverWait());
                 limit = limit.next(limit.total().minus(limit.used()).plus(held));

@@ -6,21 +6,16 @@ import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.Status;
-import io.quorumlb.legacy.LegacyTexts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** A node rejected the request, and nothing was written. The message is the node's own. */
 public final class RejectedException extends QuorumlbException {
     private static final long serialVersionUID = 1L;
 
     private static final long RETRY_SECONDS_MAX = 60;
-
-    private static final Set<Status.Code> WITH_DETAILS =
-            Set.of(Status.Code.NOT_FOUND, Status.Code.ALREADY_EXISTS, Status.Code.FAILED_PRECONDITION);
 
     private final Status.Code code;
     private final ErrorInfo info;
@@ -63,12 +58,7 @@ public final class RejectedException extends QuorumlbException {
                         .toList();
             }
         }
-        if (!info.containsMetadata("kind") && !info.containsMetadata("follows") && WITH_DETAILS.contains(code)) {
-            // A node before release 1.0.0 states these facts only in the message.
-            info = info.toBuilder()
-                    .putAllMetadata(LegacyTexts.rejectionDetails(message))
-                    .build();
-        }
+
         var only = new FieldError(info.getMetadataOrDefault("field", ""), message);
         return new RejectedException(
                 message,

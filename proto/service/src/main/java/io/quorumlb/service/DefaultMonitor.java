@@ -3,7 +3,7 @@ package io.quorumlb.service;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.MonitorType;
 
-/** The defaults of a new health monitor. Clients send them, because nodes before release 0.3 fill in none. */
+/** The defaults of a new health monitor. */
 public final class DefaultMonitor {
     private static final int INTERVAL_MILLIS = 1000;
     private static final int TIMEOUT_MILLIS = 500;

@@ -5,12 +5,10 @@ import io.quorumlb.proto.v1.HandshakeStats;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.proto.v1.ServiceStatus;
-import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.TrafficStats;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +36,7 @@ public final class ServiceStatuses {
 
     /** Returns the status of each service's listeners by port. The services keep the order of their first entries. */
     public static SequencedMap<String, List<ServiceStatus>> byService(List<ServiceStatus> listeners) {
-        SequencedMap<String, List<ServiceStatus>> services = withServiceNames(listeners).stream()
+        SequencedMap<String, List<ServiceStatus>> services = listeners.stream()
                 .collect(Collectors.groupingBy(
                         ServiceStatus::getService, LinkedHashMap::new, Collectors.toCollection(ArrayList::new)));
         services.values().forEach(ports -> ports.sort(BY_PORT));
@@ -47,7 +45,7 @@ public final class ServiceStatuses {
 
     /** Returns the status of the listeners that a name selects, by port; none for an unknown name. */
     public static List<ServiceStatus> select(List<ServiceStatus> listeners, String name) {
-        List<ServiceStatus> service = withServiceNames(listeners).stream()
+        List<ServiceStatus> service = listeners.stream()
                 .filter(status -> status.getService().equals(name))
                 .sorted(BY_PORT)
                 .toList();
@@ -56,22 +54,6 @@ public final class ServiceStatuses {
                         .filter(status -> status.getListener().getName().equals(ServiceNames.listenerName(name)))
                         .toList()
                 : service;
-    }
-
-    /** Adds the service names that a node before 1.2.0 omits. No pool of its cluster records a service. */
-    public static List<ServiceStatus> withServiceNames(List<ServiceStatus> listeners) {
-        if (listeners.stream().noneMatch(status -> status.getService().isEmpty())) {
-            return listeners;
-        }
-        var site = Site.newBuilder().addAllListeners(listeners(listeners));
-        Map<String, String> names = new HashMap<>();
-        ServiceObjects.byService(site.build())
-                .forEach((service, own) -> own.forEach(listener -> names.put(listener.getName(), service)));
-        return listeners.stream()
-                .map(status -> status.toBuilder()
-                        .setService(names.getOrDefault(status.getListener().getName(), ""))
-                        .build())
-                .toList();
     }
 
     /**

@@ -4,10 +4,7 @@ import io.quorumlb.consensus.machine.command.Outcome.Cause;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
 import io.quorumlb.consensus.model.ObjectKind;
 
-/**
- * Factories for the rejections that all edits share. Clients of release 0.3 parse the messages that have a {@link
- * RejectionDetail}, so those must not change.
- */
+/** Factories for the rejections that all edits share. */
 public final class Rejections {
     private Rejections() {}
 

@@ -32,7 +32,7 @@ public final class ClientSideLayout {
     /** A controller has given the connection a stamp, and copies it. */
     public static final int COPIED = 1 << 30;
 
-    /** Linux raises events for the entry. It may not for those of release 0.3, which subscribed to none. */
+    /** Linux raises events for the entry. */
     public static final int REPORTING = 1 << 31;
 
     /** The lowest of the 32 label bits with the OpenFlow port on which the client's packets arrive. */

@@ -463,7 +463,7 @@ public final class UserspaceNatTable implements NatTable {
         return connections.subList(accepted, connections.size());
     }
 
-    /** The deletions remove what the index lacks: handshakes, short connections, and the entries of release 0.3. */
+    /** The deletions remove what the index lacks: handshakes and short connections. */
     private void create(NatConnection connection, List<PacketInResponse> requests) {
         ClientSide client = connection.client();
         index.byRequest(client.request())

@@ -5,10 +5,8 @@ import static io.quorumlb.node.core.ClusterFixture.N2;
 import static io.quorumlb.node.core.ClusterFixture.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.node.core.gossip.state.NodePort;
 import io.quorumlb.node.core.query.RedundancyCheck;
@@ -88,19 +86,6 @@ class RedundancyTest {
         sim.cut.clear();
         sim.log.loseLeader();
         assertEquals(Redundancy.State.UNKNOWN, answer(N2).state());
-    }
-
-    @Test
-    void voterOfThePreviousReleaseMakesTheAnswerUnknown() {
-        SimCluster mixed = SimCluster.started(TestStates.before(Feature.PORT_CHECKS));
-        mixed.featureLevels.put(N3, Feature.PORT_CHECKS.level() - 1);
-        mixed.restartControllers(N3);
-        mixed.log.elect(N1);
-        mixed.run(Duration.ofSeconds(3));
-
-        assertEquals(
-                new Redundancy(List.of(), "n3 runs an older version, which does not check its links"),
-                RedundancyCheck.of(mixed.node(N1).state(), mixed.now()));
     }
 
     private void failChecks(NodePort... ports) {

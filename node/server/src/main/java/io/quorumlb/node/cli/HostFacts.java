@@ -65,7 +65,6 @@ record HostFacts(
             throw new IOException(
                     "nothing was changed: the cluster's slot function packet-mark needs the kernel datapath, but this host has no openvswitch module; install it and repeat this command, or run 'lbctl cluster slot-function multipath' and 'lbctl node add' again");
         }
-        // The offer of an older lbctl names no function.
         boolean allowed = offer.getBootstrap()
                 || offer.getSlotFunction() == SlotFunction.SLOT_FUNCTION_MULTIPATH
                 || offer.getSlotFunction() == SlotFunction.SLOT_FUNCTION_PACKET_MARK;

@@ -54,7 +54,7 @@ final class PeerLink implements Runnable {
     /** Two ping intervals. */
     private static final Duration SILENCE_THRESHOLD = Duration.ofSeconds(1);
 
-    /** The peer is starting or stopping, or runs release 1.1.0. */
+    /** The peer is starting or stopping. */
     private static final LinkState RAFT_ONLY = new LinkState.Lost("its Raft port does not serve gossip");
 
     private final NodeId peer;

@@ -46,7 +46,7 @@ final class StandbyConnection implements AutoCloseable {
         if (ping == null || !ping.isDone()) {
             return Optional.empty();
         }
-        // The Raft port of release 1.1.0 has no health service.
+        // The Raft port of a starting or stopping peer has no health service.
         boolean responded = ping.state() == Future.State.SUCCESS
                 || Status.fromThrowable(ping.exceptionNow()).getCode() == Status.Code.UNIMPLEMENTED;
         ping = null;

@@ -36,7 +36,6 @@ public final class SourceNatCodec {
     public static CopyConnectionsRequest toWire(Caller caller, NatPeers.Request request) {
         return CopyConnectionsRequest.newBuilder()
                 .setCaller(caller)
-                .setAcceptsRejections(true)
                 .addAllConnections(toWire(request.copies()))
                 .addAllWanted(
                         request.wanted().stream().map(SourceNatCodec::toWire).toList())

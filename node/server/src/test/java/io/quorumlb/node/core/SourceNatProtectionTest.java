@@ -174,7 +174,6 @@ class SourceNatProtectionTest {
         observe(reason);
         sim.run(SETTLE);
 
-        // Release 1.0.0 reads only the first two fields.
         var report = ClusterStatusHandler.of(state(N1), sim.now())
                 .getNodes(1)
                 .getReport()

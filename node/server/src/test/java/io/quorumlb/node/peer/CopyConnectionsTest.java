@@ -122,7 +122,6 @@ class CopyConnectionsTest {
         assertEquals(new NatPeers.Done(List.of(), List.of(COPIES.getFirst().request())), await(send(ONE)));
 
         PeerLink link = Objects.requireNonNull(links.link(N2));
-        assertTrue(SourceNatCodec.toWire(link.caller(), ONE).getAcceptsRejections(), "release 1.1.0 needs the flag");
     }
 
     @Test

@@ -140,7 +140,7 @@ public final class MinimalManifest {
         }
         return Stream.concat(
                         Stream.of(all),
-                        Stream.of(Set.of(name, name + ServiceDefinition.UDP_SUFFIX), Set.of(name))
+                        Stream.of(Set.of(name, name + ServiceNames.UDP_SUFFIX), Set.of(name))
                                 .map(names -> all.stream()
                                         .filter(listener -> names.contains(listener.getName()))
                                         .toList()))

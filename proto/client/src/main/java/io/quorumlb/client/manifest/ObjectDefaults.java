@@ -116,7 +116,7 @@ final class ObjectDefaults {
                 monitor.getType() == MonitorType.MONITOR_TYPE_GRPC ? ProbeTls.PROBE_TLS_OFF : ProbeTls.PROBE_TLS_SYSTEM;
         return DefaultMonitor.of(monitor)
                 .setFastIntervalMillis(Math.min(
-                        FAST_INTERVAL_MILLIS, MonitorDefaults.fill(monitor).getIntervalMillis()))
+                        FAST_INTERVAL_MILLIS, DefaultMonitor.fill(monitor).getIntervalMillis()))
                 .setTls(monitor.getTlsAuthority().isEmpty() ? withoutCa : ProbeTls.PROBE_TLS_AUTHORITY)
                 .setDnsType("A")
                 .build();

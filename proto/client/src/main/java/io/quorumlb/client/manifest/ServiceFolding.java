@@ -9,6 +9,7 @@ import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.Protocol;
 import io.quorumlb.proto.v1.ServiceParts;
 import io.quorumlb.proto.v1.Site;
+import io.quorumlb.service.DefaultMonitor;
 import io.quorumlb.service.InvalidServiceException;
 import io.quorumlb.service.PoolPorts;
 import io.quorumlb.service.PortMap;
@@ -62,7 +63,7 @@ final class ServiceFolding {
         Pool pool = site.getPools(0);
         Pool complete = pool.toBuilder()
                 .setService(record)
-                .setMonitor(MonitorDefaults.fill(pool.getMonitor()))
+                .setMonitor(DefaultMonitor.fill(pool.getMonitor()))
                 .build();
         PortMap map = PortMap.of(
                 PoolPorts.of(
@@ -128,7 +129,7 @@ final class ServiceFolding {
         if (given.getDns().getIpv6() && bare.listener().getVip().contains(":")) {
             pool.getDnsBuilder().clearIpv6();
         }
-        MonitorType type = MonitorDefaults.fill(given.getMonitor()).getType();
+        MonitorType type = DefaultMonitor.fill(given.getMonitor()).getType();
         pool.getMonitorBuilder().clearType();
         if (!new ServiceTemplate(bare.listener(), bare.ports(), bare.protocols(), pool.build(), List.of())
                 .monitorType()

@@ -261,7 +261,6 @@ final class PackageTable {
         pure("node.core", with(new String[] {"node.core"}, OUTSIDE_CORE));
 
         shell("text");
-        shell("legacy");
         shell("http");
         shell("backup");
         shell("ca", "net", "text").with("org.bouncycastle");
@@ -567,7 +566,7 @@ final class PackageTable {
                 .with(JACKSON, "org.snakeyaml.engine");
         wiring("node.runtime");
         wiring("node.cli").with("picocli", "com.google.rpc");
-        shell("client", "http", "legacy", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
+        shell("client", "http", "proto.v1", "text").with(GRPC, PROTOBUF, "com.google.rpc");
         shell("service", "net", "proto.v1").with(PROTOBUF);
         shell("client.manifest", "net", "service", "proto.v1", "text").with(PROTOBUF, "org.snakeyaml.engine");
         pure("kube.model", "net");

@@ -2,7 +2,6 @@ package io.quorumlb.node.core.query;
 
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.VipOwner;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.departure.state.StopState;
 import io.quorumlb.node.core.forwarding.state.RouteState;
@@ -83,12 +82,7 @@ public final class RedundancyCheck {
                 risks.entrySet().stream()
                         .map(risk -> new Redundancy.Risk(risk.getKey(), risk.getValue()))
                         .toList(),
-                reports.entrySet().stream()
-                        .filter(voter -> !Feature.PORT_CHECKS.isEnabledAt(
-                                voter.getValue().featureLevel()))
-                        .map(voter -> voter.getKey() + " runs an older version, which does not check its links")
-                        .findFirst()
-                        .orElse(""));
+                "");
     }
 
     private void checkQuorum(NodeId lost) {

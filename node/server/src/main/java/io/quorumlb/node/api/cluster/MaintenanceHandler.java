@@ -10,7 +10,6 @@ import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.NodesCodec;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.MemberCommands;
@@ -133,9 +132,7 @@ public final class MaintenanceHandler {
                                 record.report().announced()
                                         ? gap.orElse("")
                                         : record.report().notAnnouncedReason()));
-        if (ClusterViews.isLeaving(state, node)
-                && view.freshReport().stream()
-                        .allMatch(report -> Feature.CONFIRMED_DEPARTURES.isEnabledAt(report.featureLevel()))) {
+        if (ClusterViews.isLeaving(state, node)) {
             Departure departure = Departure.of(state, node, now());
             response.setDeparturePhase(DeparturePhase.valueOf("DEPARTURE_PHASE_" + departure.phase()))
                     .setDepartureDetail(departure.detail());

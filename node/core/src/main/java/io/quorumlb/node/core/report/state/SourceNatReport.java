@@ -9,7 +9,7 @@ import java.util.TreeSet;
  * A node's report on the copies of the source NAT connections that it has opened.
  *
  * @param unprotected the lasting connections that another forwarding node lacks; without such a node, all of them. While
- *     the number is unknown, at least 1, so that a reader of release 1.0.0 does not take it for good
+ *     the number is unknown, at least 1, so that a reader of only this number does not take it for good
  * @param lacking the live nodes that lack some, whether they forward or not. While the number is unknown, all live nodes
  * @param unknownReason empty if the number is known
  */
