@@ -22,7 +22,7 @@ def primary_check(service: str) -> list[str]:
 
 
 def mariadb_check() -> list[str]:
-    return _arguments(_find("mariadb.md", r"^lbctl monitor set POOL (.*\$LOGIN.*)"))
+    return _arguments(_find("mariadb.md", r"^lbctl pool set POOL (.*\$LOGIN.*)"))
 
 
 def mariadb_user() -> str:

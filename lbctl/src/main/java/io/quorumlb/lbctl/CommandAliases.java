@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * Rewrites the command names that users of other tools guess, such as {@code member add}, {@code pools} or {@code get
- * pool web}. It never changes a valid command line.
+ * pool web}, and the short forms of {@code set}, such as {@code pool min-eligible}. It never changes another valid
+ * command line.
  */
 final class CommandAliases {
     private final List<String> words;
@@ -26,7 +27,7 @@ final class CommandAliases {
     /** Returns the index of the first word from an index on that is not an option. */
     private Optional<Integer> next(int from) {
         for (int i = from; i < words.size() && !words.get(i).equals("--"); i++) {
-            if (GlobalOptions.takesValue(words.get(i))) {
+            if (GlobalOptions.takesValue(words.get(i)) || words.get(i).equals("--wait")) {
                 i++;
             } else if (!words.get(i).startsWith("-")) {
                 return Optional.of(i);
@@ -79,6 +80,35 @@ final class CommandAliases {
     }
 
     private void rewriteVerb(int noun, int verb) {
+        switch (words.get(noun) + " " + words.get(verb)) {
+            case "member set-mac" -> rewriteToSet(verb, "--mac");
+            case "listener when-empty" -> rewriteToSet(verb, "--when-empty");
+            case "pool min-eligible" -> rewriteToSet(verb, "--min-eligible");
+            case "pool guards" -> rewriteGuards(verb);
+            default -> rewriteSynonym(noun, verb);
+        }
+    }
+
+    /** Turns the second argument into the value of an option of {@code set}. Without one, the option lacks its value. */
+    private void rewriteToSet(int verb, String option) {
+        // No name or value of these commands starts with a dash.
+        words.remove("--");
+        words.set(verb, "set");
+        if (Collections.disjoint(words, GlobalOptions.HELP)) {
+            words.add(next(verb + 1).flatMap(name -> next(name + 1)).orElse(words.size()), option);
+        }
+    }
+
+    private void rewriteGuards(int verb) {
+        if (words.stream().anyMatch(word -> word.matches("--(mass-|max-|min-|panic|flap-|settle-|help).*"))) {
+            words.set(verb, "set");
+        } else {
+            words.set(verb, "show");
+            words.remove(CommandTree.DRY_RUN);
+        }
+    }
+
+    private void rewriteSynonym(int noun, int verb) {
         boolean hasName = verb + 1 < words.size() && !words.get(verb + 1).startsWith("-");
         List<String> canonical = canonical(words.get(noun), words.get(verb), hasName);
         if (!canonical.isEmpty()) {
@@ -140,6 +170,8 @@ final class CommandAliases {
             case "node drain", "node cordon", "node disable" -> List.of(noun, "maintenance", "on");
             case "node undrain", "node uncordon", "node enable" -> List.of(noun, "maintenance", "off");
             case "lb enable", "lb disable" -> List.of(noun, "set", "--state", verb + "d");
+            case "monitor set", "monitor update", "monitor edit" -> List.of("pool", "set");
+            case "cluster nodes" -> List.of("node", "list");
             case "service stats" -> List.of("listener", "stats");
             case "pool stats" -> List.of("member", "stats");
             case "pool members" -> List.of("member", "list");

@@ -40,7 +40,6 @@ import io.quorumlb.lbctl.listener.ListenerDelete;
 import io.quorumlb.lbctl.listener.ListenerSet;
 import io.quorumlb.lbctl.listener.ListenerStats;
 import io.quorumlb.lbctl.listener.ListenerType;
-import io.quorumlb.lbctl.listener.ListenerWhenEmpty;
 import io.quorumlb.lbctl.listener.LoadBalancerType;
 import io.quorumlb.lbctl.listener.PrefixListCreate;
 import io.quorumlb.lbctl.listener.PrefixListDelete;
@@ -65,7 +64,6 @@ import io.quorumlb.lbctl.member.MemberRamp;
 import io.quorumlb.lbctl.member.MemberRelease;
 import io.quorumlb.lbctl.member.MemberReplace;
 import io.quorumlb.lbctl.member.MemberSet;
-import io.quorumlb.lbctl.member.MemberSetMac;
 import io.quorumlb.lbctl.member.MemberShow;
 import io.quorumlb.lbctl.member.MemberStats;
 import io.quorumlb.lbctl.member.MemberWeight;
@@ -77,15 +75,12 @@ import io.quorumlb.lbctl.node.NodeServeAlone;
 import io.quorumlb.lbctl.node.NodeSetRole;
 import io.quorumlb.lbctl.object.ServiceArguments;
 import io.quorumlb.lbctl.pool.HealthMonitorType;
-import io.quorumlb.lbctl.pool.MonitorSet;
 import io.quorumlb.lbctl.pool.PoolCompact;
 import io.quorumlb.lbctl.pool.PoolCreate;
 import io.quorumlb.lbctl.pool.PoolDelete;
 import io.quorumlb.lbctl.pool.PoolDiff;
-import io.quorumlb.lbctl.pool.PoolGuardsCommand;
 import io.quorumlb.lbctl.pool.PoolHistory;
 import io.quorumlb.lbctl.pool.PoolMemberSetup;
-import io.quorumlb.lbctl.pool.PoolMinEligible;
 import io.quorumlb.lbctl.pool.PoolOverride;
 import io.quorumlb.lbctl.pool.PoolPlan;
 import io.quorumlb.lbctl.pool.PoolPromote;
@@ -293,7 +288,6 @@ final class CommandTree {
                 new Verb("create", ListenerCreate::new),
                 new Verb("set", ListenerSet::new),
                 new Verb("delete", ListenerDelete::new),
-                new Verb("when-empty", ListenerWhenEmpty::new),
                 new Verb("stats", ListenerStats::new));
     }
 
@@ -307,10 +301,8 @@ final class CommandTree {
                 new Verb("slots", PoolSlots::new),
                 new Verb("plan", PoolPlan::new),
                 new Verb("wait", PoolWait::new),
-                new Verb("guards", PoolGuardsCommand::new),
                 new Verb("override", PoolOverride::new),
                 new Verb("promote", PoolPromote::new),
-                new Verb("min-eligible", PoolMinEligible::new),
                 new Verb("history", PoolHistory::new),
                 new Verb("diff", PoolDiff::new),
                 new Verb("rollback", PoolRollback::new),
@@ -334,7 +326,6 @@ final class CommandTree {
                 new Verb("release", MemberRelease::new),
                 new Verb("replace", MemberReplace::new),
                 new Verb("run", MemberRun::new),
-                new Verb("set-mac", MemberSetMac::new),
                 new Verb("explain", MemberExplain::new),
                 new Verb("stats", MemberStats::new));
     }
@@ -342,8 +333,7 @@ final class CommandTree {
     private static List<Verb> monitor() {
         return List.of(
                 new Verb("list", new HealthMonitorType()::listCommand),
-                new Verb("show", new HealthMonitorType()::showCommand),
-                new Verb("set", MonitorSet::new));
+                new Verb("show", new HealthMonitorType()::showCommand));
     }
 
     private static List<Verb> segment() {
@@ -358,7 +348,6 @@ final class CommandTree {
     private static List<Verb> cluster() {
         return List.of(
                 Verb.withoutArguments("status", ClusterStatus::new),
-                new Verb("nodes", ClusterNodes::new),
                 new Verb("leader", ClusterLeader::new),
                 new Verb("transfer-leader", ClusterTransferLeader::new),
                 new Verb("slot-function", ClusterSlotFunction::new),

@@ -259,8 +259,6 @@ class ApplyCommandsTest {
         CommandResult ran = CommandResult.at(node, "apply --wait installed --timeout 2s -f " + file)
                 .endsWith(ExitCode.FAILURE);
         assertTrue(ran.out().contains("NOT VERIFIED: revision 7\n"), ran.out());
-
-        
     }
 
     @Test
@@ -341,7 +339,8 @@ class ApplyCommandsTest {
     }
 
     private static ServiceStatus service(String name, String vip, ServiceState state) {
-        return ServiceStatus.newBuilder().setService(name)
+        return ServiceStatus.newBuilder()
+                .setService(name)
                 .setState(state)
                 .setListener(Listener.newBuilder()
                         .setName(name)

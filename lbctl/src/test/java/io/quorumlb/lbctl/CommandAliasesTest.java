@@ -42,6 +42,16 @@ class CommandAliasesTest {
             plan site.yaml                   | diff -f site.yaml
             pool promote db/b                | pool promote db b
             logs                             | events
+            member set-mac web/be1 none      | member set web/be1 --mac none
+            member set-mac --wait none a/b c | member set --wait none a/b --mac c
+            listener when-empty www -o json reject | listener set www -o json --when-empty reject
+            pool min-eligible -- web 2       | pool set web --min-eligible 2
+            pool min-eligible web            | pool set web --min-eligible
+            pool min-eligible --help         | pool set --help
+            pool guards web --panic=30%      | pool set web --panic=30%
+            pool guards web --dry-run        | pool show web
+            monitor set web --rise 2         | pool set web --rise 2
+            cluster nodes n2                 | node list n2
             version                          | --version
             help member add                  | member create --help
             member exec web/be1 -- rm pools  | member run web/be1 -- rm pools

@@ -84,7 +84,7 @@ class CompletionTest {
                 "pool set --rise 2 d| database dns",
                 "`pool create `| ``",
                 "`pool show web `| ``",
-                "monitor set w| web",
+                "monitor show w| web",
                 "member drain w| web/",
                 "member hold --reason 'disk full' web/| web/be1 web/be2",
                 "member create x --segment p| p2 p3",

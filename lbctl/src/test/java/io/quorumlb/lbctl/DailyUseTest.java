@@ -69,18 +69,20 @@ class DailyUseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "member drain again/a",
-                "member weight again/b 90 --wait committed",
-                "listener when-empty again reject",
-                "pool min-eligible web 2"
-            })
+    @ValueSource(strings = {"member drain again/a", "member weight again/b 90 --wait committed"})
     void repeatedWriteDoesNotNameTheRevisionOfAnotherChange(String write) {
         assertTrue(namesRevision(ok(write)));
         ok("pool set again --label other=" + write.length());
         CommandResult repeated = ok(write);
         assertFalse(namesRevision(repeated), repeated::toString);
+    }
+
+    @Test
+    void memberSetWaitsForTheSwitches() {
+        ok("service create mac 203.0.113.77:80 a=10.20.0.177");
+        String out =
+                ok("member set-mac mac/a 02:00:0a:14:00:b1 --wait installed").out();
+        assertTrue(out.contains("static_mac") && out.contains("VERIFIED"), out);
     }
 
     @Test

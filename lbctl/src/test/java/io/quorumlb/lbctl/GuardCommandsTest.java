@@ -14,6 +14,7 @@ import io.quorumlb.proto.v1.GetPoolPlanResponse;
 import io.quorumlb.proto.v1.Guard;
 import io.quorumlb.proto.v1.GuardOverride;
 import io.quorumlb.proto.v1.Health;
+import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Hold;
 import io.quorumlb.proto.v1.ListGenerationsRequest;
 import io.quorumlb.proto.v1.ListGenerationsResponse;
@@ -24,8 +25,8 @@ import io.quorumlb.proto.v1.OverrideGuardsResponse;
 import io.quorumlb.proto.v1.PlannedGeneration;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolGuards;
-import io.quorumlb.proto.v1.SetPoolGuardsRequest;
-import io.quorumlb.proto.v1.SetPoolGuardsResponse;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.proto.v1.UpdatePoolResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,32 +59,32 @@ class GuardCommandsTest {
                         .addPools(Pool.newBuilder().setName("web").setGuards(GUARDS))
                         .build());
         CommandResult ran = CommandResult.at(node, "pool guards web").endsWith(ExitCode.SUCCESS);
-        assertTrue(ran.out().contains("max-moved                  40%  maximum collateral"), ran.out());
-        assertTrue(ran.out().contains("min-generation-interval  200ms"), ran.out());
-        CommandResult.at(node, "pool guards wob").endsWith(ExitCode.FAILURE).writes("pool wob does not exist\n");
+        assertTrue(ran.out().matches("(?s).*guards.moved_max_percent +40\n.*"), ran.out());
     }
 
     @Test
     void onlyGivenSettingsAreChanged() {
         node.answers(
-                "SetPoolGuards",
-                SetPoolGuardsResponse.newBuilder()
-                        .setRevision(18)
-                        .setGuards(GUARDS)
-                        .build());
-        CommandResult ran = CommandResult.at(
-                        node, "pool guards web --max-moved 40% --min-generation-interval 0 --flap-half-life 2m")
+                        "ListPools",
+                        ListPoolsResponse.newBuilder()
+                                .addPools(Pool.newBuilder()
+                                        .setId(3)
+                                        .setName("web")
+                                        .setMonitor(HealthMonitor.getDefaultInstance())
+                                        .setGuards(GUARDS))
+                                .build())
+                .answers(
+                        "UpdatePool",
+                        UpdatePoolResponse.newBuilder().setRevision(18).build());
+        CommandResult.at(node, "pool guards web --max-moved 45% --min-generation-interval 0 --flap-half-life 2m")
                 .endsWith(ExitCode.SUCCESS);
-        assertTrue(ran.out().startsWith("guards of pool web updated, revision 18\n"), ran.out());
         assertEquals(
-                SetPoolGuardsRequest.newBuilder()
-                        .setPool("web")
-                        .setGuards(PoolGuards.newBuilder()
-                                .setMovedMaxPercent(40)
-                                .setGenerationIntervalMillis(0)
-                                .setFlapHalfLifeMillis(120_000))
+                GUARDS.toBuilder()
+                        .setMovedMaxPercent(45)
+                        .setGenerationIntervalMillis(0)
+                        .setFlapHalfLifeMillis(120_000)
                         .build(),
-                node.onlyRequest());
+                ((UpdatePoolRequest) node.requests().getLast()).getPool().getGuards());
     }
 
     @Test

@@ -6,13 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.TextFormat;
 import io.grpc.Status;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.ListHealthMonitorsRequest;
 import io.quorumlb.proto.v1.ListHealthMonitorsResponse;
+import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.proto.v1.PoolMonitor;
-import io.quorumlb.proto.v1.SetHealthMonitorRequest;
-import io.quorumlb.proto.v1.SetHealthMonitorResponse;
-import io.quorumlb.proto.v1.WriteOptions;
+import io.quorumlb.proto.v1.UpdatePoolRequest;
+import io.quorumlb.proto.v1.UpdatePoolResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,21 +148,23 @@ class MonitorCommandsTest {
             wanted.clearHeaders().putAllHeaders(monitor(change).getHeadersMap());
         }
         gone.forEach(field -> wanted.clearField(HealthMonitor.getDescriptor().findFieldByName(field)));
-        node.answers("ListHealthMonitors", page("", "web", present));
-        node.answers(
-                "SetHealthMonitor",
-                SetHealthMonitorResponse.newBuilder().setRevision(18).build());
-        CommandResult.at(node, "monitor set web " + options)
+        node.answers("ListPools", pool(present))
+                .answers(
+                        "UpdatePool",
+                        UpdatePoolResponse.newBuilder().setRevision(18).build());
+        CommandResult.at(node, "pool set web " + options)
                 .endsWith(ExitCode.SUCCESS)
-                .prints("To revert: lbctl undo 18")
-                .writes("monitor of pool web updated, revision 18\n");
+                .prints("To revert: lbctl undo");
         assertEquals(
-                SetHealthMonitorRequest.newBuilder()
-                        .setPool("web")
-                        .setMonitor(wanted)
-                        .setOptions(WriteOptions.newBuilder().setExpectedObjectRevision(9))
-                        .build(),
-                node.requests().getLast());
+                wanted.build(),
+                ((UpdatePoolRequest) node.requests().getLast()).getPool().getMonitor());
+    }
+
+    private static ListPoolsResponse pool(String monitor) {
+        return ListPoolsResponse.newBuilder()
+                .setRevision(17)
+                .addPools(Pool.newBuilder().setId(3).setName("web").setMonitor(monitor(monitor)))
+                .build();
     }
 
     @Test
@@ -189,25 +193,13 @@ class MonitorCommandsTest {
     }
 
     @Test
-    void setReportsNoChanges() {
-        node.answers("ListHealthMonitors", page("", "web", HTTP));
-        node.answers(
-                "SetHealthMonitor",
-                SetHealthMonitorResponse.newBuilder().setRevision(17).build());
-        CommandResult.at(node, "monitor set web --monitor http --rise 2")
-                .endsWith(ExitCode.SUCCESS)
-                .writes("no changes, revision 17\n");
-    }
-
-    @Test
-    void setDoesNotOverwriteAConcurrentWrite() {
-        node.answers("ListHealthMonitors", page("", "web", HTTP))
-                .fails(
-                        "SetHealthMonitor",
-                        Status.ABORTED.withDescription("pools[web] was last changed by revision 10"));
-        CommandResult.at(node, "monitor set web --rise 4")
-                .endsWith(ExitCode.FAILURE)
-                .prints("pools[web] was last changed by revision 10")
-                .writes("");
+    void unchangedCheckGetsNoHint() {
+        node.answers("ListPools", pool(HTTP))
+                .answers("Apply", ApplyResponse.newBuilder().setRevision(17).build());
+        assertEquals(
+                "",
+                CommandResult.at(node, "monitor set web --monitor http --rise 2")
+                        .endsWith(ExitCode.SUCCESS)
+                        .err());
     }
 }

@@ -1,14 +1,14 @@
 package io.quorumlb.lbctl;
 
-import com.google.rpc.ErrorInfo;
-import com.google.protobuf.Any;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.util.JsonFormat;
+import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.quorumlb.client.manifest.ManifestException;
 import io.quorumlb.client.manifest.ManifestReader;
@@ -174,8 +174,16 @@ class ObjectCommandsTest {
 
     @Test
     void missingObjectIsReported() {
-        node.fails("ListPools", com.google.rpc.Status.newBuilder().setCode(Status.Code.NOT_FOUND.value()).setMessage("pool 'wbe' does not exist")
-.addDetails(Any.pack(ErrorInfo.newBuilder().putMetadata("kind", "pool").putMetadata("name", "wbe").build())).build());
+        node.fails(
+                "ListPools",
+                com.google.rpc.Status.newBuilder()
+                        .setCode(Status.Code.NOT_FOUND.value())
+                        .setMessage("pool 'wbe' does not exist")
+                        .addDetails(Any.pack(ErrorInfo.newBuilder()
+                                .putMetadata("kind", "pool")
+                                .putMetadata("name", "wbe")
+                                .build()))
+                        .build());
         CommandResult.at(node, "pool show wbe")
                 .endsWith(ExitCode.FAILURE)
                 .prints("pool 'wbe' does not exist; list the existing objects and check the name")

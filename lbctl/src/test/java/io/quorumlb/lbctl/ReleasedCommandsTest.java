@@ -23,6 +23,15 @@ import picocli.CommandLine.Model.OptionSpec;
 class ReleasedCommandsTest {
     private static final String NEEDED = " is needed";
 
+    /** A use of each documented command that is an alias. */
+    private static final List<String> ALIASES = List.of(
+            "member set-mac web/be1 none",
+            "listener when-empty www drop",
+            "pool min-eligible web 2",
+            "pool guards web --panic 1%",
+            "monitor set web",
+            "cluster nodes");
+
     private static List<Path> formats() throws IOException {
         return ReleasedFiles.endingIn("commands.txt");
     }
@@ -56,6 +65,20 @@ class ReleasedCommandsTest {
     private static SortedSet<String> now() {
         SortedSet<String> lines = new TreeSet<>();
         add(Lbctl.fullCommandLine(), "lbctl", lines);
+        for (String use : ALIASES) {
+            String[] words = use.split(" ", -1);
+            String name = "lbctl %s %s".formatted(words[0], words[1]);
+            add(
+                    Lbctl.fullCommandLine()
+                            .parseArgs(CommandTree.rewrite(words))
+                            .asCommandLineList()
+                            .getLast(),
+                    name,
+                    lines);
+            if (words.length == 4) {
+                lines.add(name + ": word 2");
+            }
+        }
         Arrays.stream(ExitCode.values()).forEach(code -> lines.add("exit status " + code.status()));
         return lines;
     }

@@ -294,7 +294,7 @@ class ServiceCommandsTest {
         assertShows(
                 cluster.runUntil("listener stats dns", shown -> shown.out().contains("dns")), "replies of dns bypass");
         ok("member create second [2001:db8:5::22]:53 --pool dns").prints(hint);
-        assertShows(ok("monitor set dns --probe-address member"), "updated");
+        assertShows(ok("monitor set dns --probe-address member"), "monitor.address");
         assertShows(ok("monitor show dns"), "monitor.address +member");
         ok("service delete dns");
     }

@@ -136,7 +136,6 @@ class TableWidthTest {
                         ListWebhooksResponse.newBuilder(),
                         "webhooks { name: 'web' url: 'https://alerts.example.org:8443/***' queued: 20000 delivered: 1000000 }"),
                 sample("pool show web", "ListPools", ObjectSamples.pools().toBuilder(), ""),
-                sample("pool guards database", "ListPools", ObjectSamples.pools().toBuilder(), ""),
                 sample("pool wait web", "WaitForGeneration", WaitForGenerationResponse.newBuilder(), """
                         proven: true proven_by: 'n1' missing { node: 'n3' reason: 'not heard for 4.2 s' }"""),
                 sample("pool upgrade web", "UpgradePool", UpgradePoolResponse.newBuilder(), """

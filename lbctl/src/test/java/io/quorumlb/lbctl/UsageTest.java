@@ -19,7 +19,7 @@ class UsageTest {
             quoteCharacter = '`',
             value = {
                 "-o json| one of: status, top, doctor, trace, events, watch, connection, neigh, service, vip, lb, listener, prefix-list, pool, member, monitor, segment, apply, diff, validate, export, schema, history, undo, audit, cluster, node, webhook, backup, ca, config, completion, maglev, dev",
-                "member| one of: list, show, create, set, delete, drain, enable, weight, ramp, hold, release, replace, run, set-mac, explain, stats",
+                "member| one of: list, show, create, set, delete, drain, enable, weight, ramp, hold, release, replace, run, explain, stats",
                 "membr list| unknown command 'membr'; did you mean 'member'?",
                 "member drian web/be1| unknown command 'drian'; did you mean 'drain'?",
                 "pool create web --label site| --label: 'site' is not KEY=VALUE",
@@ -51,7 +51,7 @@ class UsageTest {
                 "member weight web/be1 much| 'much' is not an integer",
                 "member create be1 10.20.0.2:8080 --segment p2| --pool",
                 "pool create web --monitor smtp| 'smtp' is not one of [http, tcp, udp, https, tls, grpc,",
-                "monitor| one of: list, show, set",
+                "monitor| one of: list, show",
                 "monitor set web --monitor smtp| 'smtp' is not one of [http, tcp, udp, https, tls, grpc,",
                 "monitor set web --expect-hex 0| --expect-hex: '0' is not valid hexadecimal",
                 "monitor set web --payload a --payload-hex 61| --payload and --payload-hex are mutually exclusive",

@@ -212,42 +212,12 @@ class WriteCommandsTest {
                         "revision: 18",
                         "web/be1 is capped at effective weight 3, revision 18"),
                 write(
-                        "member set-mac web/be1 02:00:00:00:00:07 --wait committed",
-                        "SetMemberMac",
-                        "pool: 'web' member: 'be1' mac: '02:00:00:00:00:07'",
-                        "revision: 18",
-                        "web/be1 has MAC address 02:00:00:00:00:07, revision 18"),
-                write(
-                        "member set-mac web/be1 none",
-                        "SetMemberMac",
-                        "pool: 'web' member: 'be1'",
-                        "revision: 18",
-                        "web/be1 now resolves its MAC address by ARP/ND, revision 18"),
-                write(
-                        "listener when-empty www pool=sorry",
-                        "SetListenerWhenEmpty",
-                        "listener: 'www' when_empty: EMPTY_POLICY_FALLBACK_POOL fallback_pool: 'sorry'",
-                        "revision: 18",
-                        "listener www when empty: pool=sorry, revision 18"),
-                write(
-                        "listener when-empty www reject",
-                        "SetListenerWhenEmpty",
-                        "listener: 'www' when_empty: EMPTY_POLICY_REJECT",
-                        "revision: 18",
-                        "listener www when empty: reject, revision 18"),
-                write(
                         "listener create www 10.99.0.10:80 --pool web --when-empty fail-open",
                         "CreateListener",
                         "listener { name: 'www' vip: '10.99.0.10' protocol: PROTOCOL_TCP port: 80 pool: 'web'"
                                 + " hash: HASH_FIELDS_FIVE_TUPLE when_empty: EMPTY_POLICY_FAIL_OPEN }",
                         "id: 4 revision: 18",
                         "listener www created with id 4, revision 18"),
-                write(
-                        "pool min-eligible web 2",
-                        "SetPoolMinEligible",
-                        "pool: 'web' min_eligible: 2",
-                        "revision: 18",
-                        "pool web now needs 2 eligible members to recover from empty, revision 18"),
                 write(
                         "pool compact web --moved-max 40 --wait committed",
                         "CompactPool",

@@ -59,7 +59,7 @@ public sealed interface MonitorCheck {
     default Optional<String> omittedSecret() {
         return omittedSecrets().stream()
                 .findFirst()
-                .map("the backup omitted %s: set the check again with 'lbctl monitor set'"::formatted);
+                .map("the backup omitted %s: set the check again with 'lbctl pool set'"::formatted);
     }
 
     /**

@@ -24,11 +24,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "List nodes, or show one node and its problems. Shows role, switch, routes,"
                         + " report age, certificate expiry (UTC) and traffic. Exits with 1 if a node outside maintenance is unreachable.",
-        footer = {
-            "# List all nodes",
-            "lbctl node list",
-            "# Show node n2 with all columns",
-            "lbctl cluster nodes n2 -o wide"
+        footer = {"# List all nodes", "lbctl node list", "# Show node n2 with all columns", "lbctl node list n2 -o wide"
         })
 public final class ClusterNodes implements SessionCommand {
     @Parameters(arity = "0..1", paramLabel = "NODE", description = "Show only this node.")

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.listener;
 
+import io.quorumlb.lbctl.option.CommitWait;
 import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.ListenerOptions;
 import io.quorumlb.lbctl.option.TakeOverOption;
@@ -41,8 +42,12 @@ public final class ListenerSet implements WriteCommand {
     @Mixin
     private final TakeOverOption takeOver = new TakeOverOption();
 
+    @Mixin
+    private final CommitWait wait = new CommitWait();
+
     @Override
     public ExitCode run(Session session) {
+        wait.check();
         session.takeOver(takeOver.addresses());
         // Validate the options before sending any request.
         var _ = update(Listener.getDefaultInstance());

@@ -3,9 +3,12 @@ package io.quorumlb.lbctl.member;
 import io.quorumlb.lbctl.object.ObjectUpdate;
 import io.quorumlb.lbctl.option.BalanceOptions;
 import io.quorumlb.lbctl.option.CountConverter;
+import io.quorumlb.lbctl.option.InstallWaitOption;
 import io.quorumlb.lbctl.option.LabelUpdateOptions;
 import io.quorumlb.lbctl.option.MemberPath;
+import io.quorumlb.lbctl.option.WaitLevel;
 import io.quorumlb.lbctl.run.ExitCode;
+import io.quorumlb.lbctl.session.InstallTarget;
 import io.quorumlb.lbctl.session.Session;
 import io.quorumlb.lbctl.session.WriteCommand;
 import io.quorumlb.proto.v1.ApplyResponse;
@@ -15,6 +18,7 @@ import io.quorumlb.proto.v1.Member;
 import io.quorumlb.proto.v1.UpdateMemberRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,18 +67,33 @@ public final class MemberSet implements WriteCommand {
     @Mixin
     private final LabelUpdateOptions labels = new LabelUpdateOptions();
 
+    @Mixin
+    private final InstallWaitOption wait = new InstallWaitOption();
+
     @Override
     public ExitCode run(Session session) {
+        WaitLevel level = wait.level(WaitLevel.COMMITTED);
         // Validate the options before sending any request.
         var _ = update(Member.getDefaultInstance());
         var request = ListMembersRequest.newBuilder()
                 .setPool(path.pool())
                 .setName(path.member())
                 .build();
-        return session.change(List.of(path.pool()), stub -> stub.listMembers(request), current -> {
+        var revision = new AtomicLong();
+        ExitCode result = session.change(List.of(path.pool()), stub -> stub.listMembers(request), current -> {
             Member before = ObjectUpdate.only(current.getMembersList()).getMember();
-            return stub -> write(stub, new ObjectUpdate<>(before, update(before), current.getRevision()));
+            return stub -> {
+                ApplyResponse response = write(stub, new ObjectUpdate<>(before, update(before), current.getRevision()));
+                revision.set(response.getRevision());
+                return response;
+            };
         });
+        if (level == WaitLevel.INSTALLED || level == WaitLevel.SERVING) {
+            result = session.waits().awaitInstalled(new InstallTarget(path.pool(), 0, revision.get()));
+        }
+        return level == WaitLevel.SERVING && result == ExitCode.SUCCESS
+                ? session.waits().awaitServing(List.of(path))
+                : result;
     }
 
     private static ApplyResponse write(ControlServiceBlockingStub stub, ObjectUpdate<Member> update) {
