@@ -40,7 +40,8 @@ class ArchitectureTest {
             "java.nio.charset");
 
     /** Deterministic classes in packages that also do I/O or depend on the platform. */
-    private static final List<String> PURE_JDK_CLASSES = List.of("java.nio.ByteBuffer", "java.util.zip.CRC32");
+    private static final List<String> PURE_JDK_CLASSES =
+            List.of("java.net.Inet4Address", "java.net.Inet6Address", "java.nio.ByteBuffer", "java.util.zip.CRC32");
 
     /** Packages that the compiler uses for lambdas, records and pattern switches. */
     private static final List<String> COMPILER = List.of("java.lang.invoke", "java.lang.runtime");

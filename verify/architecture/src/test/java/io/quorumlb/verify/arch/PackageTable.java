@@ -134,7 +134,7 @@ final class PackageTable {
 
     static {
         pure(SHARED);
-        pure("net");
+        pure("net").with("java.util.regex");
         shell("quota");
         pure("maglev", "net");
         pure("consensus.monitor", "maglev", "net");
