@@ -1,5 +1,7 @@
 package io.quorumlb.net;
 
+import java.net.Inet4Address;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,9 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param bits the four bytes in network order, as one integer
  */
 public record Ipv4Address(int bits) implements IpAddress {
-    private static final int OCTETS = 4;
-    private static final int OCTET_DIGITS_MAX = 3;
-    private static final int OCTET_MAX = 255;
 
     /**
      * Parses dotted decimal, for example {@code 10.20.0.2}.
@@ -18,31 +17,16 @@ public record Ipv4Address(int bits) implements IpAddress {
      * @throws IllegalArgumentException if the text is not four decimal numbers 0..255 without leading zeros
      */
     public static Ipv4Address parse(String text) {
-        String[] octets = text.split("\\.", -1);
-        if (octets.length != OCTETS) {
-            throw notAnAddress(text);
+        try {
+            Inet4Address parsed = Inet4Address.ofLiteral(text);
+            // The JDK also accepts fewer numbers, and leading zeros.
+            if (parsed.getHostAddress().equals(text)) {
+                return new Ipv4Address(ByteBuffer.wrap(parsed.getAddress()).getInt());
+            }
+        } catch (IllegalArgumentException _) {
+            // Reported below.
         }
-        int bits = 0;
-        for (String octet : octets) {
-            bits = (bits << 8) | octet(octet, text);
-        }
-        return new Ipv4Address(bits);
-    }
-
-    private static int octet(String digits, String text) {
-        boolean plain = !digits.isEmpty()
-                && digits.length() <= OCTET_DIGITS_MAX
-                && digits.chars().allMatch(c -> c >= '0' && c <= '9')
-                && (digits.length() == 1 || digits.charAt(0) != '0');
-        int value = plain ? Integer.parseInt(digits) : OCTET_MAX + 1;
-        if (value > OCTET_MAX) {
-            throw notAnAddress(text);
-        }
-        return value;
-    }
-
-    private static IllegalArgumentException notAnAddress(String text) {
-        return new IllegalArgumentException(
+        throw new IllegalArgumentException(
                 "address '%s' is not IPv4: expected four decimal numbers 0..255 without leading zeros".formatted(text));
     }
 

@@ -1,5 +1,10 @@
 package io.quorumlb.net;
 
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.nio.ByteBuffer;
+import java.util.regex.Pattern;
+
 /**
  * An IPv6 address.
  *
@@ -11,8 +16,7 @@ public record Ipv6Address(long high, long low) implements IpAddress {
     private static final int GROUPS_PER_LONG = 4;
     private static final int GROUP_BITS = 16;
     private static final int GROUP_MASK = 0xffff;
-    private static final int GROUP_DIGITS_MAX = 4;
-    private static final int HEX = 16;
+    private static final Pattern SYNTAX = Pattern.compile("\\p{XDigit}{0,4}(?::\\p{XDigit}{0,4}){2,8}");
     private static final String GAP = "::";
     private static final long MAPPED_PREFIX = 0xffffL;
 
@@ -31,45 +35,24 @@ public record Ipv6Address(long high, long low) implements IpAddress {
      * @throws IllegalArgumentException if the text is anything else
      */
     public static Ipv6Address parse(String text) {
-        int gap = text.indexOf(GAP);
-        String[] front = groups(gap < 0 ? text : text.substring(0, gap));
-        String[] back = groups(gap < 0 ? "" : text.substring(gap + GAP.length()));
-        int given = front.length + back.length;
-        // "::" stands for at least one group.
-        if (gap < 0 ? given != GROUPS : given >= GROUPS) {
+        if (!SYNTAX.matcher(text).matches()) {
             throw notAnAddress(text);
         }
-        int[] groups = new int[GROUPS];
-        for (int i = 0; i < front.length; i++) {
-            groups[i] = group(front[i], text);
-        }
-        for (int i = 0; i < back.length; i++) {
-            groups[GROUPS - back.length + i] = group(back[i], text);
-        }
-        return new Ipv6Address(half(groups, 0), half(groups, GROUPS_PER_LONG));
-    }
-
-    private static String[] groups(String part) {
-        return part.isEmpty() ? new String[0] : part.split(":", -1);
-    }
-
-    private static int group(String digits, String text) {
-        boolean hex = !digits.isEmpty()
-                && digits.length() <= GROUP_DIGITS_MAX
-                && digits.chars()
-                        .allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F'));
-        if (!hex) {
+        Object parsed;
+        try {
+            parsed = Inet6Address.ofLiteral(text);
+        } catch (IllegalArgumentException _) {
             throw notAnAddress(text);
         }
-        return Integer.parseInt(digits, HEX);
-    }
-
-    private static long half(int[] groups, int from) {
-        long bits = 0;
-        for (int i = from; i < from + GROUPS_PER_LONG; i++) {
-            bits = (bits << GROUP_BITS) | groups[i];
+        // The JDK converts an IPv4-mapped address, which the constructor rejects with a hint.
+        if (parsed instanceof Inet4Address mapped) {
+            return new Ipv6Address(
+                    0,
+                    MAPPED_PREFIX << 32
+                            | Integer.toUnsignedLong(
+                                    ByteBuffer.wrap(mapped.getAddress()).getInt()));
         }
-        return bits;
+        return (Ipv6Address) IpAddress.ofBytes(((Inet6Address) parsed).getAddress());
     }
 
     private static IllegalArgumentException notAnAddress(String text) {
@@ -80,13 +63,7 @@ public record Ipv6Address(long high, long low) implements IpAddress {
 
     @Override
     public byte[] bytes() {
-        byte[] bytes = new byte[2 * Long.BYTES];
-        for (int i = 0; i < Long.BYTES; i++) {
-            int shift = Long.SIZE - Byte.SIZE * (i + 1);
-            bytes[i] = (byte) (high >>> shift);
-            bytes[Long.BYTES + i] = (byte) (low >>> shift);
-        }
-        return bytes;
+        return ByteBuffer.allocate(2 * Long.BYTES).putLong(high).putLong(low).array();
     }
 
     @Override

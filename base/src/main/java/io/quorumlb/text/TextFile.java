@@ -113,16 +113,14 @@ public final class TextFile {
      * save in Windows-1252 or another legacy encoding. The parser must call {@link #requireDecoded} on values.
      */
     public static String decodeLoosely(byte[] content) {
-        Encoding encoding = Encoding.of(content);
-        CharsetDecoder decoder = encoding.charset()
+        CharsetDecoder decoder = charset(content)
                 .newDecoder()
                 .onMalformedInput(CodingErrorAction.REPLACE)
                 .replaceWith(String.valueOf(UNDECODABLE));
         CharBuffer out = CharBuffer.allocate(content.length);
-        var _ = decoder.decode(
-                ByteBuffer.wrap(content, encoding.bomLength(), content.length - encoding.bomLength()), out, true);
+        var _ = decoder.decode(ByteBuffer.wrap(content), out, true);
         // Concatenated files have a byte order mark at the start of each part.
-        return out.flip().toString().replace("\n\uFEFF", "\n");
+        return withoutMark(out).replace("\n\uFEFF", "\n");
     }
 
     /**
@@ -139,56 +137,32 @@ public final class TextFile {
 
     /** Decodes content strictly and drops the byte order mark. */
     public static String decode(byte[] content) throws UnreadableFileException {
-        Encoding encoding = Encoding.of(content);
-        CharsetDecoder decoder = encoding.charset().newDecoder();
-        ByteBuffer in = ByteBuffer.wrap(content, encoding.bomLength(), content.length - encoding.bomLength());
+        CharsetDecoder decoder = charset(content).newDecoder();
+        ByteBuffer in = ByteBuffer.wrap(content);
         CharBuffer out = CharBuffer.allocate((int) (in.remaining() * (double) decoder.maxCharsPerByte()) + 1);
         CoderResult result = decoder.decode(in, out, true);
         if (result.isError()) {
             long line = out.flip().chars().filter(letter -> letter == '\n').count() + 1;
             throw new UnreadableFileException("line %d: byte 0x%02x is not valid %s; save the file in UTF-8"
-                    .formatted(line, in.get(), encoding.charset()));
+                    .formatted(line, in.get(), decoder.charset()));
         }
-        return out.flip().toString();
+        return withoutMark(out);
     }
 
-    /**
-     * The encoding of a file.
-     *
-     * @param charset a Unicode charset
-     * @param bomLength length of the byte order mark
-     */
-    private record Encoding(Charset charset, int bomLength) {
-        private static final int BYTE = 0xff;
-
-        /**
-         * Detects the encoding as YAML does: by the byte order mark, or by the zero bytes of a leading ASCII character.
-         */
-        static Encoding of(byte[] content) {
-            int first = at(content, 0);
-            int second = at(content, 1);
-            int third = at(content, 2);
-            if (first == 0xef && second == 0xbb && third == 0xbf) {
-                return new Encoding(StandardCharsets.UTF_8, 3);
-            }
-            if (first == 0xff && second == 0xfe && third == 0 && at(content, 3) == 0) {
-                return new Encoding(StandardCharsets.UTF_32LE, 4);
-            }
-            if (first == 0xff && second == 0xfe) {
-                return new Encoding(StandardCharsets.UTF_16LE, 2);
-            }
-            if (first == 0xfe && second == 0xff) {
-                return new Encoding(StandardCharsets.UTF_16BE, 2);
-            }
-            if (first > 0 && second == 0) {
-                return new Encoding(StandardCharsets.UTF_16LE, 0);
-            }
-            return new Encoding(first == 0 && second > 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8, 0);
+    /** Detects UTF-16 as YAML does: by the byte order mark, or by the zero byte of a leading ASCII character. */
+    private static Charset charset(byte[] content) {
+        if (content.length < 2) {
+            return StandardCharsets.UTF_8;
         }
-
-        /** Returns a byte, or -1 past the end. */
-        private static int at(byte[] content, int index) {
-            return index < content.length ? content[index] & BYTE : -1;
+        char start = ByteBuffer.wrap(content).getChar();
+        if (start == '\uFEFF' || content[0] == 0) {
+            return StandardCharsets.UTF_16BE;
         }
+        return start == '\uFFFE' || content[1] == 0 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
+    }
+
+    private static String withoutMark(CharBuffer decoded) {
+        String text = decoded.flip().toString();
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 }

@@ -1,13 +1,10 @@
 package io.quorumlb.net;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorumlb.testing.FuzzCase;
 import io.quorumlb.testing.FuzzTarget;
-import java.net.InetAddress;
 import java.util.List;
 
 /** Any text is an address that reads back from its canonical form, or is rejected. */
@@ -15,7 +12,7 @@ class AddressFuzzTest extends FuzzTarget {
     @Override
     public List<FuzzCase<?>> cases() {
         return List.of(
-                value("ip", AddressFuzzTest::comparedWithJdk, "10.20.0.2", "fd00:20::2", "1:2:3:4:5:6:7:8", "::"),
+                value("ip", IpAddress::parse, "10.20.0.2", "fd00:20::2", "1:2:3:4:5:6:7:8", "::"),
                 value("prefix", InterfacePrefix::parse, "10.20.0.11/24", "fd00:20::11/64"),
                 value("mac", MacAddress::parseUnicast, "02:00:0a:14:00:02", "2-0-A-14-0-2"));
     }
@@ -24,11 +21,5 @@ class AddressFuzzTest extends FuzzTarget {
         return FuzzCase.ofText(name, () -> List.of(seeds), parser)
                 .rejecting(IllegalArgumentException.class, error -> assertFalse(error instanceof NumberFormatException))
                 .checking(value -> assertEquals(value, parser.parse(value.toString())));
-    }
-
-    private static IpAddress comparedWithJdk(String text) {
-        IpAddress address = IpAddress.parse(text);
-        assertArrayEquals(assertDoesNotThrow(() -> InetAddress.ofLiteral(text)).getAddress(), address.bytes());
-        return address;
     }
 }

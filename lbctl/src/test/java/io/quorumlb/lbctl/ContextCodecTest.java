@@ -50,6 +50,15 @@ class ContextCodecTest {
     }
 
     @Test
+    void bracketedAddressNeedsNoQuotes() {
+        assertEquals(
+                Optional.of("[::1]:7403"),
+                ContextCodec.parse("contexts:\n  a:\n    endpoints: [::1]:7403")
+                        .get("a")
+                        .get("endpoints"));
+    }
+
+    @Test
     void outputIsValidYaml() {
         assertEquals(
                 Map.of(
@@ -74,16 +83,16 @@ class ContextCodecTest {
             value = {
                 "current: a| current: context 'a' does not exist",
                 "contexts:;  a:;    nope: 1| line 3: 'nope' is not one of endpoints",
-                "contexts:;  a:;    endpoints:| line 3: 'endpoints' has no value",
+                "contexts:;  a:;    endpoints:| line 3: endpoints needs a single value",
                 "contexts:;  a:;    endpoints: x;    endpoints: y| line 4: duplicate key 'endpoints'",
-                "contexts:;  a:;  a:| line 3: duplicate context 'a'",
-                "contexts:;   a:;  b:| line 3: indented by 2 spaces, but the first context by 3",
+                "contexts:;  a:;  a:| line 3: duplicate key 'a'",
+                "contexts:;   a:;  b:| line 3: the indentation does not match",
                 "contexts:;\ta:| line 2: indent with spaces",
-                "~~a:| line 1: expected a context 'NAME:'",
-                "~~~~endpoints: x| line 1: 'endpoints' is outside a context",
-                "contexts:;  a:;    endpoints: \"x| line 3: expected a value without quotes",
-                "what| line 1: expected 'NAME:' or 'NAME: VALUE'",
-                "other: x| line 1: expected 'current: NAME' (once)"
+                "~~a:| line 1: 'a' is not one of current, contexts",
+                "~~~~endpoints: x| line 1: 'endpoints' is not one of current",
+                "contexts:;  a:;    endpoints: \"x| line 3: the string that begins here has no closing quote",
+                "what| line 1: expected 'NAME: VALUE'",
+                "contexts:;---;contexts:| line 3: a second document"
             })
     void aWrongLineIsNamed(String text, String part) {
         String message = String.valueOf(assertThrows(

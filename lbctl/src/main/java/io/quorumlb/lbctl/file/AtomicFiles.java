@@ -5,8 +5,6 @@ import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -14,7 +12,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -145,13 +142,10 @@ public final class AtomicFiles {
                 "." + target.getFileName(),
                 ".new",
                 PosixFilePermissions.asFileAttribute(Readers.NONE.permissions()));
-        try (FileChannel channel = FileChannel.open(written, StandardOpenOption.WRITE)) {
-            ByteBuffer content = file.content().asReadOnlyByteBuffer();
-            while (content.hasRemaining()) {
-                channel.write(content);
-            }
+        try {
+            DurableFiles.write(written, file.content().toByteArray());
             setPermissions(written, target, file.readers());
-            channel.force(true);
+            DurableFiles.force(written);
         } catch (IOException e) {
             Files.deleteIfExists(written);
             throw e;

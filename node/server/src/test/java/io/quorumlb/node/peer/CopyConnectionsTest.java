@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -120,8 +119,6 @@ class CopyConnectionsTest {
     void fullTableNamesTheRejectedCopies() {
         peer.sourceNat.full = true;
         assertEquals(new NatPeers.Done(List.of(), List.of(COPIES.getFirst().request())), await(send(ONE)));
-
-        PeerLink link = Objects.requireNonNull(links.link(N2));
     }
 
     @Test

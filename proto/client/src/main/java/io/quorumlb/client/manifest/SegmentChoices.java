@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Builds a {@link SegmentChoice} from segment messages. */
-public final class SegmentChoices {
+final class SegmentChoices {
     private SegmentChoices() {}
 
     /** Returns the choice among the segments that a node has returned. */
-    public static SegmentChoice of(List<Segment> segments) {
+    static SegmentChoice of(List<Segment> segments) {
         return new SegmentChoice(
                 segments.stream().map(SegmentChoices::candidate).toList());
     }

@@ -26,7 +26,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * Builds trees from YAML events and resolves aliases. Depth and size are limited as if every alias were expanded, so
  * callers can walk a tree naively. The library's composer limits neither; it only counts aliases.
  */
-final class YamlDocuments {
+public final class YamlDocuments {
     private static final int DEPTH_MAX = 64;
     private static final int NODES_MAX = 1_500_000;
     private static final int CHARACTERS_MAX = 16 << 20;
@@ -88,7 +88,8 @@ final class YamlDocuments {
      * @param documents receives the root of each complete document
      * @param problems receives each error
      */
-    static void parse(String text, int linesBefore, Consumer<YamlNode> documents, Consumer<YamlProblem> problems) {
+    public static void parse(
+            String text, int linesBefore, Consumer<YamlNode> documents, Consumer<YamlProblem> problems) {
         var parser = new YamlDocuments(text, linesBefore, problems);
         try {
             while (parser.events.hasNext()) {

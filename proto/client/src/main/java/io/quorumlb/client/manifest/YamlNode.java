@@ -3,7 +3,7 @@ package io.quorumlb.client.manifest;
 import java.util.List;
 
 /** A node of a parsed YAML document. An alias is the anchored node itself, so its line is that of the anchor. */
-sealed interface YamlNode {
+public sealed interface YamlNode {
     /** Returns the line on which the node starts, from 1. */
     int line();
 
