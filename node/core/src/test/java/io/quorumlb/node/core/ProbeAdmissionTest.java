@@ -3,6 +3,7 @@ package io.quorumlb.node.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
@@ -65,6 +66,22 @@ class ProbeAdmissionTest {
 
     @Test
     void firstProbesFollowEachOtherInBatches() {
+        cluster.run(Duration.ofMillis(20));
+        assertEquals(32, probed());
+        cluster.run(Duration.ofMillis(1500));
+        assertEquals(MEMBERS, probed());
+    }
+
+    @Test
+    void probesAfterAChangeOfAllChecksComeInBatches() {
+        node.answering.addAll(cluster.log.state().model().members().keySet());
+        cluster.run(Duration.ofMillis(1600));
+        cluster.forget();
+        cluster.log.operator(new Command.Batch(cluster.log.state().model().pools().values().stream()
+                .filter(pool -> pool.name().startsWith("p"))
+                .<Command.Edit>map(pool -> new Command.UpdatePool(
+                        pool.name(), PoolFields.MONITOR.to(pool.monitor().withPort(OptionalInt.of(81)))))
+                .toList()));
         cluster.run(Duration.ofMillis(20));
         assertEquals(32, probed());
         cluster.run(Duration.ofMillis(1500));

@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.health;
 
 import io.quorumlb.consensus.model.IdSummary;
+import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.health.state.ProbeBacklog;
 import io.quorumlb.node.core.memo.Deadlines;
@@ -17,7 +18,7 @@ final class ProbeAdmission {
     private static final int IN_FLIGHT_MAX = 1900;
 
     /**
-     * First probes are all due at once, so each batch waits for the previous one. Thousands of them would overflow the
+     * First and early probes are all due at once, so each batch waits for the previous one. Thousands of them would overflow the
      * accept queue of a shared host, and make the probes of serving members time out.
      */
     private static final int BATCH = 32;
@@ -90,8 +91,11 @@ final class ProbeAdmission {
     }
 
     /** Returns true if the member's probe may start now. Otherwise the member waits. */
-    boolean admit(int member) {
-        if (step.probes().containsKey(member)) {
+    boolean admit(int member, HealthMonitor monitor) {
+        if (step.probes()
+                .find(member)
+                .filter(probe -> !probe.probesEarly(monitor))
+                .isPresent()) {
             if (room <= 0) {
                 probed = probed.noLaterThan(member, step.now);
                 return false;

@@ -39,17 +39,23 @@ final class ProbeEvidence {
     private final MemberProbe before;
     private final MemberProbe counted;
 
-    private ProbeEvidence(StepContext step, Pool pool, MemberProbe before, ProbeQueue.Completed end) {
+    private ProbeEvidence(StepContext step, Pool pool, Member member, MemberProbe before, ProbeQueue.Completed end) {
         this.step = step;
         this.monitor = pool.monitor();
         this.end = end;
         this.before = before;
-        this.counted = before.counted(end, monitor, pool.effectiveHostTimeout());
+        MemberProbe after = before.counted(end, monitor, pool.effectiveHostTimeout());
+        if (after.probesEarly(monitor)) {
+            after = after.withNext(after.next().min(step.now.plus(MemberProbe.START_INTERVAL)));
+        } else if (before.probesEarly(monitor)) {
+            after = after.withNext(ProbePhases.next(step, member, monitor));
+        }
+        this.counted = after;
     }
 
     /** Returns the member's state after the result. */
     static MemberProbe count(StepContext step, Pool pool, Member member, MemberProbe before, ProbeQueue.Completed end) {
-        var evidence = new ProbeEvidence(step, pool, before, end);
+        var evidence = new ProbeEvidence(step, pool, member, before, end);
         ProbeResult result = end.result();
         return result.success() || (result.hostResponded() && !result.timedOut())
                 ? evidence.afterResponse()

@@ -35,7 +35,7 @@ public final class ProbeResults {
                             ? probe.queue().ended(number, ClosedPorts.judge(step, memberId, result), at)
                             : probe.queue().without(number));
             step.putProbe(memberId, countResults(step, memberId, noted, monitor.get()));
-            if (number == 1 && result.success()) {
+            if ((number == 1 || probe.probesEarly(monitor.get())) && result.success()) {
                 ProbeAdmission.onFirstProbeSucceeded(step);
             }
         }

@@ -30,7 +30,8 @@ import java.util.TreeSet;
 
 /**
  * Schedules this node's health probes. Each member gets one regular probe per interval. While this node or a peer
- * suspects a member, fast probes run in between, so that all nodes reach a verdict together.
+ * suspects a member, fast probes run in between, so that all nodes reach a verdict together. A starting member
+ * gets early probes, so that a long interval does not keep it from serving.
  *
  * <p>{@link ProbeAdmission} limits the probes in flight, {@link ProbeSample} thins them out in a large cluster, and
  * {@link ProbeResults} counts the results.
@@ -57,6 +58,7 @@ public final class ProbeScheduler {
                 updated.deleted().changedSince(step.probeSchedule().deleted());
         step.setProbeSchedule(updated);
         removeDeletedMembers(step, model, deletions);
+        restartChanged(step, model);
         PathResults.awaitingProbe(step).forEach(id -> bringForward(step, id));
         SortedSet<Integer> due = membersDue(step);
         due.addAll(deletions);
@@ -95,6 +97,37 @@ public final class ProbeScheduler {
                 .find(id)
                 .filter(probe -> probe.queue().pending().isEmpty() && !step.now.reached(probe.next()))
                 .ifPresent(probe -> step.putProbe(id, probe.withNext(step.now)));
+    }
+
+    /** Checks the members again whose monitor has changed, or that were enabled while they are not up. */
+    private static void restartChanged(StepContext step, Model now) {
+        Model before = step.probeSchedule().model();
+        for (int pool : now.pools().changedSince(before.pools())) {
+            Optional<HealthMonitor> old = before.pools().find(pool).map(Pool::monitor);
+            if (old.isPresent() && !old.equals(now.pools().find(pool).map(Pool::monitor))) {
+                now.presentMembersOf(pool).forEach(member -> restart(step, member));
+            }
+        }
+        for (int id : now.members().changedSince(before.members())) {
+            if (before.members().find(id).filter(old -> !old.acceptsTraffic()).isPresent()
+                    && step.probes().find(id).filter(probe -> !probe.up()).isPresent()) {
+                now.members().find(id).filter(Member::acceptsTraffic).ifPresent(member -> restart(step, member));
+            }
+        }
+    }
+
+    private static void restart(StepContext step, Member member) {
+        MemberProbe probe = step.probes().get(member.id());
+        HealthMonitor monitor = step.monitor(member.id()).orElse(null);
+        if (probe != null && monitor != null) {
+            MemberProbe restarted = probe.restarted(step.now);
+            step.putProbe(
+                    member.id(),
+                    restarted.probesEarly(monitor)
+                            ? restarted
+                            // The previous interval may have been longer.
+                            : probe.withNext(probe.next().min(ProbePhases.next(step, member, monitor))));
+        }
     }
 
     /** Returns the members whose probes need scheduling now. */
@@ -223,7 +256,7 @@ public final class ProbeScheduler {
             return;
         }
         Optional<ProbeRoute> route = route(step, member);
-        if (route.isPresent() && admission.admit(member.id())) {
+        if (route.isPresent() && admission.admit(member.id(), monitor)) {
             start(
                     step,
                     member,
@@ -239,7 +272,7 @@ public final class ProbeScheduler {
     private static void startFast(
             StepContext step, Member member, HealthMonitor monitor, MemberProbe probe, ProbeAdmission admission) {
         Optional<ProbeRoute> route = route(step, member);
-        if (route.isEmpty() || (step.rechecks().permits(step.now) && !admission.admit(member.id()))) {
+        if (route.isEmpty() || (step.rechecks().permits(step.now) && !admission.admit(member.id(), monitor))) {
             step.putProbe(member.id(), probe);
         } else if (step.rechecks().permits(step.now)) {
             step.setRechecks(step.rechecks().spend(step.now));

@@ -247,6 +247,7 @@ final class GossipCluster {
         var settled = new RiseFall(Optional.of(health), health == Health.UP, 3);
         return new MemberProbe(
                 settled,
+                false,
                 at,
                 ProbeQueue.EMPTY,
                 MemberRecheck.none(at),

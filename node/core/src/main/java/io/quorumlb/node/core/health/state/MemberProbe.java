@@ -16,6 +16,7 @@ import java.util.SortedMap;
  * This node's probe state for one member.
  *
  * @param riseFall the health derived from the results
+ * @param starting true from the first probe, a change of the check or an enable, until the member has passed its check
  * @param next the start of the next regular probe
  * @param queue the probes that have started and are not counted yet
  * @param recheck the state of the fast probes
@@ -33,6 +34,7 @@ import java.util.SortedMap;
 @RecordBuilder
 public record MemberProbe(
         RiseFall riseFall,
+        boolean starting,
         MonotonicTime next,
         ProbeQueue queue,
         MemberRecheck recheck,
@@ -47,6 +49,9 @@ public record MemberProbe(
         VipResults vips,
         SortedMap<Integer, String> closedPorts)
         implements MemberProbeBuilder.With {
+    /** The longest time between the probes of a starting member whose health is unsettled. */
+    public static final Duration START_INTERVAL = Duration.ofSeconds(1);
+
     /** The members that this node sees down. */
     public static final IdFilter<MemberProbe> DOWN =
             new IdFilter<>(probe -> probe.health().orElse(Health.UP) == Health.DOWN);
@@ -54,6 +59,7 @@ public record MemberProbe(
     public static MemberProbe first(MonotonicTime now) {
         return new MemberProbe(
                 RiseFall.UNKNOWN,
+                true,
                 now,
                 ProbeQueue.EMPTY,
                 MemberRecheck.none(now),
@@ -106,6 +112,23 @@ public record MemberProbe(
         return riseFall.suspicion();
     }
 
+    /** Returns true if the next probe comes sooner than the monitor's interval, because the member is starting. */
+    public boolean probesEarly(HealthMonitor monitor) {
+        return starting
+                && !riseFall.settled()
+                && !failing()
+                && monitor.interval().compareTo(START_INTERVAL) > 0;
+    }
+
+    /** Makes a probe due, and lets only the results from then on change the member's health. */
+    public MemberProbe restarted(MonotonicTime now) {
+        return with().riseFall(riseFall.restarted())
+                .starting(true)
+                .next(now)
+                .queue(queue.cleared())
+                .build();
+    }
+
     /** Returns true if the last result is fresh enough to count. */
     public boolean fresh(MonotonicTime now, Duration limit) {
         return lastResult.filter(at -> now.since(at).compareTo(limit) <= 0).isPresent();
@@ -113,7 +136,7 @@ public record MemberProbe(
 
     /** Records the start of a regular probe and schedules the next. */
     public MemberProbe started(MonotonicTime now, MonotonicTime nextStart, HealthMonitor monitor) {
-        return with().next(nextStart)
+        return with().next(probesEarly(monitor) ? nextStart.min(now.plus(START_INTERVAL)) : nextStart)
                 .queue(queue.started(now))
                 .recheck(recheck.after(now, monitor.fastInterval()))
                 .build();
@@ -157,6 +180,7 @@ public record MemberProbe(
         RiseFall after = riseFall.after(end.result().success(), monitor.rise(), monitor.fall());
         boolean silent = !end.result().hostResponded() && after.health().equals(Optional.of(Health.DOWN));
         return with().riseFall(after)
+                .starting(starting && !(end.result().success() && after.settled()))
                 .silence(
                         silent
                                 ? silence.map(period -> period.after(end, hostTimeout))

@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * The members whose probe is due and waits for room, each with the start of its wait.
  *
- * @param probed the members that were probed before
- * @param unprobed the members that wait for their first probe
+ * @param probed the members whose regular or fast probe waits
+ * @param unprobed the members that wait for their first probe, or for an early one
  * @param nextBatch the time at which more first probes start even if the earlier ones have not finished
  */
 public record ProbeBacklog(Deadlines probed, Deadlines unprobed, Optional<MonotonicTime> nextBatch) {

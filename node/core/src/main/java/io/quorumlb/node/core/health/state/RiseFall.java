@@ -24,10 +24,19 @@ public record RiseFall(Optional<Health> health, boolean lastSuccess, int streak)
         return failing ? Suspicion.SUSPECT : Suspicion.NONE;
     }
 
+    /** Returns true if a result has been counted, and agrees with the health. */
+    boolean settled() {
+        return streak > 0 && health.equals(Optional.of(lastSuccess ? Health.UP : Health.DOWN));
+    }
+
+    /** Returns the same health, which the next result must confirm. */
+    RiseFall restarted() {
+        return new RiseFall(health, lastSuccess, 0);
+    }
+
     /** Returns the state after a discarded probe. It may have had the opposite result, so a pending change restarts. */
     RiseFall afterGap() {
-        boolean settled = health.equals(Optional.of(lastSuccess ? Health.UP : Health.DOWN));
-        return settled ? this : new RiseFall(health, lastSuccess, 0);
+        return settled() ? this : restarted();
     }
 
     /**
