@@ -1,9 +1,16 @@
 package io.quorumlb.node.http;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
 
 /** Serves the metrics, health and readiness pages. The metrics are rendered at most once a second. */
 final class PageHandler implements Function<Request, Response> {
@@ -14,6 +21,10 @@ final class PageHandler implements Function<Request, Response> {
     private static final int METHOD_NOT_ALLOWED = 405;
     private static final int UNAVAILABLE = 503;
     private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
+    private static final int GZIP_BUFFER_BYTES = 64 << 10;
+
+    /** The coding, unless its weight is 0. */
+    private static final Pattern GZIP = Pattern.compile("(?i)\\bgzip\\b(?! *; *q=0[.0]* *(,|$))");
 
     private final Pages pages;
     private final LongSupplier nanoTime;
@@ -41,6 +52,24 @@ final class PageHandler implements Function<Request, Response> {
         }
     }
 
+    /** Prometheus accepts gzip, which leaves a twentieth of a large page. */
+    private static Response encode(Request request, String page) {
+        if (request.header("Accept-Encoding").filter(GZIP.asPredicate()).isEmpty()) {
+            return Response.text(OK, PROMETHEUS_TEXT, page);
+        }
+        var compressed = new ByteArrayOutputStream();
+        try (var gzip = new GZIPOutputStream(compressed, GZIP_BUFFER_BYTES) {
+            {
+                def.setLevel(Deflater.BEST_SPEED);
+            }
+        }) {
+            gzip.write(page.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Response.of(OK, PROMETHEUS_TEXT, compressed.toByteArray()).with("Content-Encoding", "gzip");
+    }
+
     @Override
     public Response apply(Request request) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
@@ -51,7 +80,7 @@ final class PageHandler implements Function<Request, Response> {
             case "/metrics" ->
                 pages.metricsHint()
                         .map(where -> Response.line(FORBIDDEN, where))
-                        .orElseGet(() -> Response.text(OK, PROMETHEUS_TEXT, metrics()));
+                        .orElseGet(() -> encode(request, metrics()));
             case "/healthz" -> Response.line(OK, "alive");
             case "/readyz" ->
                 pages.notReady()

@@ -1,6 +1,5 @@
 package io.quorumlb.node.telemetry;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.time.InstantSource;
 import java.util.OptionalLong;
@@ -12,8 +11,8 @@ final class BackupMeters {
     private final ObjectMeters objects;
     private final InstantSource clock;
 
-    BackupMeters(MeterRegistry registry, InstantSource clock) {
-        this.objects = new ObjectMeters(registry);
+    BackupMeters(ObjectMeters objects, InstantSource clock) {
+        this.objects = objects;
         this.clock = clock;
     }
 
@@ -25,6 +24,5 @@ final class BackupMeters {
                         + " and until the node has caught up",
                 Tags.empty(),
                 millis == 0 ? Double.POSITIVE_INFINITY : Math.max(0, clock.millis() - millis) / MILLIS_PER_SECOND));
-        objects.sweep();
     }
 }

@@ -1,6 +1,5 @@
 package io.quorumlb.node.telemetry;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.node.core.install.state.TrafficView;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
@@ -10,8 +9,8 @@ import java.util.Optional;
 final class ConnectionTableMeters {
     private final ObjectMeters meters;
 
-    ConnectionTableMeters(MeterRegistry registry) {
-        meters = new ObjectMeters(registry);
+    ConnectionTableMeters(ObjectMeters meters) {
+        this.meters = meters;
     }
 
     void update(TrackedConnections tracked, Optional<TrafficView.Copies> copies) {
@@ -29,7 +28,6 @@ final class ConnectionTableMeters {
             tracked.usage().ifPresent(this::update);
             copies.ifPresent(this::update);
         });
-        meters.sweep();
     }
 
     private void update(TrafficView.Copies copies) {

@@ -27,6 +27,7 @@ import io.quorumlb.ovs.connection.NatStatus;
 import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.pipeline.counter.TrackedConnections;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -44,17 +45,9 @@ public final class NodeMeters implements AutoCloseable {
     private final Supplier<Optional<NodeReport>> report;
     private final ReportMeters reportMeters;
     private final CounterMeters counterMeters;
-    private final TrafficMeters trafficMeters;
-    private final PoolMeters poolMeters;
-    private final ServiceMeters serviceMeters;
-    private final StatusMeters statusMeters;
     private final SharedLinkMeters sharedLinkMeters = new SharedLinkMeters(registry);
-    private final ConnectionTableMeters connectionTableMeters = new ConnectionTableMeters(registry);
-    private final SourceNatMeters sourceNatMeters = new SourceNatMeters(registry);
-    private final RetryMeters retryMeters = new RetryMeters(registry);
     private final KernelLimitMeters kernelLimitMeters = new KernelLimitMeters(registry);
-    private final WebhookMeters webhookMeters = new WebhookMeters(registry);
-    private final BackupMeters backupMeters;
+    private final InstantSource clock;
     private final NodeCounters counters;
     private final Timer successfulProbes;
     private final Timer failedProbes;
@@ -78,13 +71,9 @@ public final class NodeMeters implements AutoCloseable {
     public NodeMeters(NodeEnvironment environment, Supplier<Optional<NodeReport>> report, NodeCounters counters) {
         this.report = report;
         this.counters = counters;
+        clock = environment.clock();
         reportMeters = new ReportMeters(registry);
         counterMeters = new CounterMeters(registry, counters);
-        trafficMeters = new TrafficMeters(registry);
-        poolMeters = new PoolMeters(registry);
-        serviceMeters = new ServiceMeters(registry);
-        statusMeters = new StatusMeters(registry);
-        backupMeters = new BackupMeters(registry, environment.clock());
         EnvironmentMeters.register(registry, environment);
         NeighbourMeters.register(registry, counters.neighbours(), counters.neighbourChanges());
         RaftMeters.register(registry, counters.log(), counters.lastCommitMillis());
@@ -205,27 +194,30 @@ public final class NodeMeters implements AutoCloseable {
     public synchronized String scrape() {
         List<PoolHealth> statuses = counters.poolStatuses().get();
         var configured = new ConfiguredPools(statuses);
-        reportMeters.update(report.get(), configured);
-        webhookMeters.update(webhooks.get());
-        backupMeters.update(lastBackup.get());
+        var objects = new ObjectMeters();
+        reportMeters.update(report.get(), configured, objects);
+        new WebhookMeters(objects).update(webhooks.get());
+        new BackupMeters(objects, clock).update(lastBackup.get());
         counterMeters.refresh();
         sharedLinkMeters.update(sharedLinks.get());
         kernelLimitMeters.update(kernelLimits.get());
         Optional<TrafficView> traffic = counters.traffic().get();
-        traffic.ifPresent(view -> trafficMeters.update(view, openConnections.get(), configured));
+        traffic.ifPresent(view -> new TrafficMeters(objects).update(view, openConnections.get(), configured));
         TrackedConnections tracked = counters.tracked().get();
         Optional<NatStatus> translated = sourceNat.get();
-        sourceNatMeters.update(translated);
-        retryMeters.update(translated.orElse(NatStatus.NONE).totals().retries(), statuses);
-        poolMeters.update(
-                counters.pools().get(),
-                configured,
-                tracked,
-                translated.map(NatStatus::counts).orElse(EntryCounts.NONE));
-        connectionTableMeters.update(tracked, traffic.map(TrafficView::copies));
-        serviceMeters.update(counters.services().get());
-        statusMeters.update(statuses, counters.nodes().get(), traffic, redundancy.get());
-        return registry.scrape();
+        new SourceNatMeters(objects).update(translated);
+        new RetryMeters(objects)
+                .update(translated.orElse(NatStatus.NONE).totals().retries(), statuses);
+        new PoolMeters(objects)
+                .update(
+                        counters.pools().get(),
+                        configured,
+                        tracked,
+                        translated.map(NatStatus::counts).orElse(EntryCounts.NONE));
+        new ConnectionTableMeters(objects).update(tracked, traffic.map(TrafficView::copies));
+        new ServiceMeters(objects).update(counters.services().get());
+        new StatusMeters(objects).update(statuses, counters.nodes().get(), traffic, redundancy.get());
+        return registry.scrape() + objects.text();
     }
 
     /** Removes the JVM's GC listeners. */

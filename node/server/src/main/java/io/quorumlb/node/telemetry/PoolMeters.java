@@ -1,6 +1,5 @@
 package io.quorumlb.node.telemetry;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.report.PoolMembers;
@@ -17,11 +16,11 @@ import java.util.stream.Stream;
 final class PoolMeters {
     private final ObjectMeters meters;
 
-    PoolMeters(MeterRegistry registry) {
-        meters = new ObjectMeters(registry);
+    PoolMeters(ObjectMeters meters) {
+        this.meters = meters;
     }
 
-    /** Updates the meters of these pools and removes those of all other pools. */
+    /** Updates the meters of these pools. */
     void update(
             List<PoolMembers> pools,
             ConfiguredPools configured,
@@ -82,6 +81,5 @@ final class PoolMeters {
                                 + TrackedConnections.SOURCE_NAT_MAX,
                         Tags.empty(),
                         count));
-        meters.sweep();
     }
 }

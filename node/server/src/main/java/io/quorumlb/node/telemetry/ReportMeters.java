@@ -29,12 +29,10 @@ final class ReportMeters {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final MeterRegistry registry;
-    private final ObjectMeters objects;
     private volatile Optional<NodeReport> latest = Optional.empty();
 
     ReportMeters(MeterRegistry registry) {
         this.registry = registry;
-        objects = new ObjectMeters(registry);
         gauge(
                 "quorumlb.term",
                 "Highest Raft term seen by this node",
@@ -102,15 +100,15 @@ final class ReportMeters {
     }
 
     /** Updates the meters from a report; an empty report keeps the previous values. */
-    void update(Optional<NodeReport> report, ConfiguredPools configured) {
-        report.ifPresent(present -> {
-            latest = report;
-            role("leader", present.leadership() instanceof Leadership.Leading);
-            role("follower", present.leadership() instanceof Leadership.Following);
-            role("searching", present.leadership() instanceof Leadership.Searching);
+    void update(Optional<NodeReport> report, ConfiguredPools configured, ObjectMeters objects) {
+        latest = report.or(() -> latest);
+        latest.ifPresent(present -> {
+            role(objects, "leader", present.leadership() instanceof Leadership.Leading);
+            role(objects, "follower", present.leadership() instanceof Leadership.Following);
+            role(objects, "searching", present.leadership() instanceof Leadership.Searching);
             present.pools().stream()
                     .collect(Collectors.groupingBy(pool -> configured.idOf(pool.poolId())))
-                    .forEach(this::update);
+                    .forEach((pool, tables) -> update(objects, pool, tables));
             present.peers()
                     .forEach((peer, age) -> objects.gauge(
                             "quorumlb.peer.age.seconds",
@@ -124,13 +122,12 @@ final class ReportMeters {
                             "1 while the BGP session is Established",
                             Tags.of("session", session.name()),
                             flag(session.established())));
-            present.conditions().forEach(this::update);
-            update(present.certificates());
-            objects.sweep();
+            present.conditions().forEach(condition -> update(objects, condition));
+            update(objects, present.certificates());
         });
     }
 
-    private void role(String role, boolean present) {
+    private static void role(ObjectMeters objects, String role, boolean present) {
         objects.gauge(
                 "quorumlb.role",
                 "1 for the node's current Raft role, 0 for the other roles",
@@ -138,7 +135,7 @@ final class ReportMeters {
                 flag(present));
     }
 
-    private void update(Condition condition) {
+    private static void update(ObjectMeters objects, Condition condition) {
         objects.gauge(
                 "quorumlb.condition",
                 "1 for each problem that this node reports, by doctor code and by affected node and object; absent otherwise",
@@ -153,7 +150,7 @@ final class ReportMeters {
     }
 
     /** @param tables the reports of a pool and of its port pools */
-    private void update(int poolId, List<PoolReport> tables) {
+    private static void update(ObjectMeters objects, int poolId, List<PoolReport> tables) {
         Tags tags = Tags.of("pool", Integer.toString(poolId));
         tables.stream()
                 .filter(pool -> pool.poolId() == poolId)
@@ -172,12 +169,14 @@ final class ReportMeters {
                 flag(tables.stream().anyMatch(PoolReport::hasOlderConnections)));
     }
 
-    private void update(CertificateReport certificates) {
+    private static void update(ObjectMeters objects, CertificateReport certificates) {
         expiryGauge(
+                objects,
                 "quorumlb.certificate.not.after.seconds",
                 "Expiry of the node's API certificate, in Unix seconds",
                 certificates.clients());
         expiryGauge(
+                objects,
                 "quorumlb.peer.certificate.not.after.seconds",
                 "Expiry of the node's peer certificate, in Unix seconds",
                 certificates.peers());
@@ -190,7 +189,7 @@ final class ReportMeters {
         }
     }
 
-    private void expiryGauge(String name, String description, Optional<Instant> expiry) {
+    private static void expiryGauge(ObjectMeters objects, String name, String description, Optional<Instant> expiry) {
         expiry.ifPresent(time -> objects.gauge(name, description, Tags.empty(), (double) time.getEpochSecond()));
     }
 

@@ -1,6 +1,5 @@
 package io.quorumlb.node.telemetry;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.node.core.report.PoolHealth;
 import io.quorumlb.ovs.connection.RetryCounts;
@@ -13,8 +12,8 @@ import java.util.stream.Stream;
 final class RetryMeters {
     private final ObjectMeters meters;
 
-    RetryMeters(MeterRegistry registry) {
-        meters = new ObjectMeters(registry);
+    RetryMeters(ObjectMeters meters) {
+        this.meters = meters;
     }
 
     /**
@@ -28,7 +27,6 @@ final class RetryMeters {
                     .forEach((member, counts) ->
                             update(Tags.of("pool", Integer.toString(pool.pool().id()), "member", member), counts)));
         }
-        meters.sweep();
     }
 
     private static Map<String, RetryCounts> byMemberName(Map<Integer, RetryCounts> retries, PoolHealth pool) {

@@ -1,6 +1,5 @@
 package io.quorumlb.node.telemetry;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.core.report.ServiceHealth.State;
@@ -13,15 +12,14 @@ final class ServiceMeters {
 
     private final ObjectMeters meters;
 
-    ServiceMeters(MeterRegistry registry) {
-        meters = new ObjectMeters(registry);
+    ServiceMeters(ObjectMeters meters) {
+        this.meters = meters;
     }
 
     /** Updates the meters of these listeners. A listener that is disabled or never had a member has no meters. */
     void update(List<ServiceHealth> services) {
         services.stream().filter(service -> service.state() != State.IDLE).forEach(this::update);
         services.stream().flatMap(service -> service.vip().stream()).distinct().forEach(this::update);
-        meters.sweep();
     }
 
     private void update(VipHealth vip) {

@@ -1,6 +1,5 @@
 package io.quorumlb.node.telemetry;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.ovs.connection.NatStatus;
 import java.util.Optional;
@@ -9,13 +8,12 @@ import java.util.Optional;
 final class SourceNatMeters {
     private final ObjectMeters meters;
 
-    SourceNatMeters(MeterRegistry registry) {
-        meters = new ObjectMeters(registry);
+    SourceNatMeters(ObjectMeters meters) {
+        this.meters = meters;
     }
 
     void update(Optional<NatStatus> status) {
         status.ifPresent(this::update);
-        meters.sweep();
     }
 
     private void update(NatStatus status) {

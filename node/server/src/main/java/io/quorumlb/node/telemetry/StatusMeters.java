@@ -1,6 +1,5 @@
 package io.quorumlb.node.telemetry;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.consensus.model.BalanceMethod;
 import io.quorumlb.consensus.model.Member;
@@ -27,11 +26,11 @@ final class StatusMeters {
     /** A member of a configured pool, on all ports of its service. */
     private record Server(int pool, String name) {}
 
-    StatusMeters(MeterRegistry registry) {
-        meters = new ObjectMeters(registry);
+    StatusMeters(ObjectMeters meters) {
+        this.meters = meters;
     }
 
-    /** Updates the meters of these objects and removes those of all other objects. */
+    /** Updates the meters of these objects. */
     void update(
             List<PoolHealth> pools,
             List<NodeHealth> nodes,
@@ -84,7 +83,6 @@ final class StatusMeters {
         }
         nodes.forEach(this::update);
         redundancy.ifPresent(this::update);
-        meters.sweep();
     }
 
     private static boolean isNoMemberDrop(DropCause cause) {

@@ -1,6 +1,5 @@
 package io.quorumlb.node.telemetry;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.net.Traffic;
@@ -15,7 +14,7 @@ import java.util.stream.Collectors;
 
 /**
  * Meters for the switch's traffic counters: two per listener and direction, two per listener, member and direction, the
- * connections of both with source NAT, and one per drop location. The meters of a deleted object are removed at the next scrape.
+ * connections of both with source NAT, and one per drop location.
  */
 final class TrafficMeters {
     private static final String IN = "in";
@@ -23,8 +22,8 @@ final class TrafficMeters {
 
     private final ObjectMeters meters;
 
-    TrafficMeters(MeterRegistry registry) {
-        meters = new ObjectMeters(registry);
+    TrafficMeters(ObjectMeters meters) {
+        this.meters = meters;
     }
 
     /**
@@ -103,7 +102,6 @@ final class TrafficMeters {
                 "ICMP echo requests that the switch replied to",
                 Tags.empty(),
                 view.echoed().total().packets());
-        meters.sweep();
     }
 
     private static Tags tags(TrafficView.OfDrop of, ConfiguredPools configured) {

@@ -1,6 +1,5 @@
 package io.quorumlb.node.telemetry;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorumlb.consensus.webhook.DeliveryCounters;
 import io.quorumlb.consensus.webhook.Webhooks;
@@ -9,8 +8,8 @@ import io.quorumlb.consensus.webhook.Webhooks;
 final class WebhookMeters {
     private final ObjectMeters meters;
 
-    WebhookMeters(MeterRegistry registry) {
-        meters = new ObjectMeters(registry);
+    WebhookMeters(ObjectMeters meters) {
+        this.meters = meters;
     }
 
     void update(Webhooks webhooks) {
@@ -40,6 +39,5 @@ final class WebhookMeters {
                     counters.lost());
             meters.counter("quorumlb.webhook.failures", "Failed delivery attempts", tags, counters.failures());
         });
-        meters.sweep();
     }
 }

@@ -27,10 +27,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpEndpointTest {
     private static final Ipv4Address LOOPBACK = Ipv4Address.parse("127.0.0.1");
@@ -74,6 +77,23 @@ class HttpEndpointTest {
                 "text/plain; version=0.0.4; charset=utf-8",
                 answer.headers().firstValue("Content-Type").orElseThrow());
         assertEquals("alive\n", get("/healthz").body());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"gzip|true", "br, GZIP;q=0.5|true", "identity|false", "gzip;q=0, br|false"})
+    void metricsAreCompressedIfTheClientAcceptsIt(String accepted, boolean compressed) throws Exception {
+        var uri = URI.create("http://127.0.0.1:%d/metrics"
+                .formatted(endpoint.listening().getFirst().getPort()));
+        var response = client.send(
+                HttpRequest.newBuilder(uri).header("Accept-Encoding", accepted).build(),
+                HttpResponse.BodyHandlers.ofInputStream());
+        assertEquals(
+                compressed ? List.of("gzip") : List.of(), response.headers().allValues("Content-Encoding"));
+        try (var body = compressed ? new GZIPInputStream(response.body()) : response.body()) {
+            assertEquals("quorumlb_term 7.0\n", new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        }
     }
 
     @Test

@@ -2,8 +2,6 @@ package io.quorumlb.node.telemetry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -11,12 +9,10 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class BackupMetersTest {
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final BackupMeters meters = new BackupMeters(registry, InstantSource.fixed(Instant.ofEpochSecond(100)));
-
-    private List<String> scrape(OptionalLong lastBackupMillis) {
-        meters.update(lastBackupMillis);
-        return registry.scrape().lines().filter(line -> !line.startsWith("#")).toList();
+    private static List<String> scrape(OptionalLong lastBackupMillis) {
+        var objects = new ObjectMeters();
+        new BackupMeters(objects, InstantSource.fixed(Instant.ofEpochSecond(100))).update(lastBackupMillis);
+        return objects.text().lines().filter(line -> !line.startsWith("#")).toList();
     }
 
     @Test
