@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.lbctl.run.ExitCode;
@@ -9,7 +10,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +82,22 @@ class LauncherTest {
             output = run(environment, line.split(" ")).output();
             assertTrue(output.contains("%s:%s/lib/ca/signing.jar io".formatted(jars, home.toRealPath())), output);
         }
+    }
+
+    @Test
+    void archiveOfTheBuildIsUsedUntilAJarChanges() throws Exception {
+        home = home.toRealPath().resolve("lbctl");
+        install();
+        script(home.resolve("runtime/bin/java"), "#!/bin/sh\necho \"$@\"\n");
+        Path jar = Files.setLastModifiedTime(Files.createFile(home.resolve("lib/lbctl.jar")), FileTime.fromMillis(0));
+        String option = "-XX:SharedArchiveFile=" + Files.createFile(home.resolveSibling("lbctl.jsa"));
+        assertFalse(run(Map.of()).output().contains(option), "only a build owns the parent directory");
+
+        Files.createFile(home.resolve("java-home"));
+        assertTrue(run(Map.of()).output().contains(option));
+
+        Files.setLastModifiedTime(jar, FileTime.from(Instant.parse("2100-01-01T00:00:00Z")));
+        assertFalse(run(Map.of()).output().contains(option));
     }
 
     /** Creates a JDK whose java prints its version. */
