@@ -2,6 +2,7 @@ package io.quorumlb.net;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * An IP address or a host name, with an optional port, as a user writes it.
@@ -14,7 +15,11 @@ public record HostAndPort(String host, int port) {
     public static final int PORT_MAX = 65_535;
 
     /** The first or the last label begins with a letter, so that a mistyped IPv4 address is not a name. */
-    private static final String NAME = "(?:[0-9_][A-Za-z0-9._-]{0,251}\\.)?[A-Za-z][A-Za-z0-9._-]*";
+    private static final Pattern NAME = Pattern.compile("(?:[0-9_][A-Za-z0-9._-]{0,251}\\.)?[A-Za-z][A-Za-z0-9._-]*");
+
+    private static final Pattern NO_ADDRESS = Pattern.compile("[*](:[^:]*)?|:[0-9]+");
+    private static final Pattern PREFIX = Pattern.compile(".+/[0-9]{1,3}(:[0-9]+)?");
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
     /**
      * Parses HOST, HOST:PORT or [ADDRESS]:PORT, ignoring any surrounding white space.
@@ -54,16 +59,16 @@ public record HostAndPort(String host, int port) {
                     "'%s' contains a space; give one address, with any port after a colon, as in 192.0.2.21:80"
                             .formatted(text));
         }
-        if (text.matches("[*](:[^:]*)?|:[0-9]+")) {
+        if (NO_ADDRESS.matcher(text).matches()) {
             throw new IllegalArgumentException("'%s' names no address; give one, as in 192.0.2.50:80".formatted(text));
         }
-        if (text.matches(".+/[0-9]{1,3}(:[0-9]+)?")) {
+        if (PREFIX.matcher(text).matches()) {
             throw new IllegalArgumentException("'%s' has a prefix length; give the address without it".formatted(text));
         }
     }
 
     private static String parseHost(String text) {
-        return text.matches(NAME)
+        return NAME.matcher(text).matches()
                 ? text.toLowerCase(Locale.ROOT)
                 : IpAddress.parse(text).toString();
     }
@@ -74,7 +79,7 @@ public record HostAndPort(String host, int port) {
      * @throws IllegalArgumentException if it is not 1..65535
      */
     public static int parsePort(String text) {
-        int port = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+        int port = NUMBER.matcher(text).matches() ? Integer.parseInt(text) : 0;
         if (port < 1 || port > PORT_MAX) {
             throw new IllegalArgumentException("the port must be 1..%d, got '%s'".formatted(PORT_MAX, text));
         }
@@ -83,7 +88,7 @@ public record HostAndPort(String host, int port) {
 
     /** Returns the address; empty if the host is a name. */
     public Optional<IpAddress> address() {
-        return host.matches(NAME) ? Optional.empty() : Optional.of(IpAddress.parse(host));
+        return NAME.matcher(host).matches() ? Optional.empty() : Optional.of(IpAddress.parse(host));
     }
 
     /** Returns the host as an object name, which cannot contain a colon: {@code 2001-db8--21}. */

@@ -127,8 +127,11 @@ final class ManifestOption {
     }
 
     private Map<String, ManifestPosition> locate(List<FieldError> errors) {
-        return ManifestReader.locate(
-                sources, errors.stream().map(FieldError::field).toList());
+        // Locating parses the files again.
+        return errors.isEmpty()
+                ? Map.of()
+                : ManifestReader.locate(
+                        sources, errors.stream().map(FieldError::field).toList());
     }
 
     /** Returns a line for each error, with its position if it has one, in the order of the files. */

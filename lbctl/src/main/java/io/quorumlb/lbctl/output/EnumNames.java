@@ -6,11 +6,16 @@ import io.quorumlb.lbctl.run.CommandFailure;
 import io.quorumlb.lbctl.run.ExitCode;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Converts between protobuf enum values and their short names: INSTALL_STATE_NO_SWITCH is NO_SWITCH. */
 public final class EnumNames {
     /** The protobuf runtime's catch-all constant, which has no number. */
     private static final String UNRECOGNIZED = "UNRECOGNIZED";
+
+    /** By type name. A long table needs a prefix several times per row. */
+    private static final Map<String, String> PREFIXES = new ConcurrentHashMap<>();
 
     private EnumNames() {}
 
@@ -75,6 +80,7 @@ public final class EnumNames {
     }
 
     private static String prefix(String type) {
-        return type.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toUpperCase(Locale.ROOT) + "_";
+        return PREFIXES.computeIfAbsent(
+                type, _ -> type.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toUpperCase(Locale.ROOT) + "_");
     }
 }

@@ -10,6 +10,7 @@ import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.representer.StandardRepresenter;
+import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
@@ -37,6 +38,16 @@ public final class YamlText {
     /** A value that a word processor has quoted. The reader rejects it, unless it has straight quotes too. */
     static final Pattern TYPOGRAPHIC_QUOTES = Pattern.compile("[\\u2018-\\u201E].*[\\u2018-\\u201E]", Pattern.DOTALL);
 
+    /** The library asks for the resolver at every scalar, and its own schema builds a new one each time. */
+    private static final CoreSchema SCHEMA = new CoreSchema() {
+        private final ScalarResolver resolver = super.getScalarResolver();
+
+        @Override
+        public ScalarResolver getScalarResolver() {
+            return resolver;
+        }
+    };
+
     private YamlText() {}
 
     /** Returns the YAML text, with one value per line. */
@@ -46,7 +57,7 @@ public final class YamlText {
                 .setIndent(2)
                 .setWidth(WIDTH)
                 .setSplitLines(false)
-                .setSchema(new CoreSchema())
+                .setSchema(SCHEMA)
                 .build();
         return ControlEscapes.ofDocument(new Dump(settings, new Quoting(settings)).dumpToString(tree));
     }
