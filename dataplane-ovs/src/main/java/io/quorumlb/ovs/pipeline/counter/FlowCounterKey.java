@@ -33,8 +33,9 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
 
     /** Packets forwarded to a member, including those dropped later for an unresolved MAC address or an expired TTL. */
     record Forwarded(int listenerId, int memberId) implements FlowCounterKey {
-        private static final Comparator<Forwarded> ORDER =
-                Comparator.comparingInt(Forwarded::listenerId).thenComparingInt(Forwarded::memberId);
+        private static final Comparator<Forwarded> ORDER = (one, other) -> one.listenerId != other.listenerId
+                ? Integer.compare(one.listenerId, other.listenerId)
+                : Integer.compare(one.memberId, other.memberId);
     }
 
     /**
@@ -43,8 +44,9 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
      * @param memberId 0 for the listener's total, which outlives its members
      */
     record Opened(int listenerId, int memberId) implements FlowCounterKey {
-        private static final Comparator<Opened> ORDER =
-                Comparator.comparingInt(Opened::listenerId).thenComparingInt(Opened::memberId);
+        private static final Comparator<Opened> ORDER = (one, other) -> one.listenerId != other.listenerId
+                ? Integer.compare(one.listenerId, other.listenerId)
+                : Integer.compare(one.memberId, other.memberId);
     }
 
     /** Replies sent to clients, from any member. */
@@ -54,14 +56,16 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
 
     /** Replies from one member. */
     record Returned(int memberId, Reply reply) implements FlowCounterKey {
-        private static final Comparator<Returned> ORDER =
-                Comparator.comparingInt(Returned::memberId).thenComparing(Returned::reply);
+        private static final Comparator<Returned> ORDER = (one, other) -> one.memberId != other.memberId
+                ? Integer.compare(one.memberId, other.memberId)
+                : one.reply.compareTo(other.reply);
     }
 
     /** A member's SYN-ACKs to the clients of a source NAT listener with a single port. They also count as {@link Returned}. */
     record Accepted(int memberId, Reply reply) implements FlowCounterKey {
-        private static final Comparator<Accepted> ORDER =
-                Comparator.comparingInt(Accepted::memberId).thenComparing(Accepted::reply);
+        private static final Comparator<Accepted> ORDER = (one, other) -> one.memberId != other.memberId
+                ? Integer.compare(one.memberId, other.memberId)
+                : one.reply.compareTo(other.reply);
     }
 
     /** Packets of connections that predate the handover of their slots. */
@@ -256,12 +260,14 @@ public sealed interface FlowCounterKey extends Comparable<FlowCounterKey> {
         };
     }
 
-    /** An arbitrary fixed order that keeps keys of one kind together. */
+    /**
+     * An arbitrary fixed order that keeps keys of one kind together. The kinds that exist for each member avoid chained
+     * comparators, which C1 does not inline.
+     */
     @Override
     default int compareTo(FlowCounterKey other) {
-        int order = Integer.compare(rank(this), rank(other));
-        if (order != 0) {
-            return order;
+        if (getClass() != other.getClass()) {
+            return Integer.compare(rank(this), rank(other));
         }
         return switch (this) {
             case Received one -> Received.ORDER.compare(one, (Received) other);
