@@ -24,8 +24,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /** Matches packets against compiled flow tables and executes the actions. */
 final class Classifier {
@@ -66,6 +64,8 @@ final class Classifier {
 
     /** A flow with its match as three parallel arrays: field word, mask and value. */
     static final class CompiledFlow {
+        private static final long HASH_FACTOR = 0x9E37_79B9_7F4A_7C15L;
+
         final Flow flow;
         private final int[] words;
         private final long[] masks;
@@ -74,20 +74,54 @@ final class Classifier {
         CompiledFlow(Flow flow) {
             this.flow = flow;
             List<Match.Term> terms = flow.key().match().terms();
-            List<Match.Term> wide =
-                    terms.stream().filter(term -> term.maskHigh() != 0).toList();
-            words = IntStream.concat(
-                            terms.stream().mapToInt(term -> FieldIndex.of(term.field())),
-                            wide.stream().mapToInt(term -> FieldIndex.high(term.field())))
-                    .toArray();
-            masks = LongStream.concat(
-                            terms.stream().mapToLong(Match.Term::mask),
-                            wide.stream().mapToLong(Match.Term::maskHigh))
-                    .toArray();
-            values = LongStream.concat(
-                            terms.stream().mapToLong(Match.Term::value),
-                            wide.stream().mapToLong(Match.Term::high))
-                    .toArray();
+            int size = terms.size();
+            for (Match.Term term : terms) {
+                size += term.maskHigh() == 0 ? 0 : 1;
+            }
+            words = new int[size];
+            masks = new long[size];
+            values = new long[size];
+            int next = 0;
+            for (Match.Term term : terms) {
+                set(next++, FieldIndex.of(term.field()), term.mask(), term.value());
+                if (term.maskHigh() != 0) {
+                    set(next++, FieldIndex.high(term.field()), term.maskHigh(), term.high());
+                }
+            }
+        }
+
+        private void set(int index, int word, long mask, long value) {
+            words[index] = word;
+            masks[index] = mask;
+            values[index] = value;
+        }
+
+        /** Returns the words and masks of the match. */
+        List<Long> shape() {
+            List<Long> shape = new ArrayList<>(2 * words.length);
+            for (int i = 0; i < words.length; i++) {
+                shape.add((long) words[i]);
+                shape.add(masks[i]);
+            }
+            return shape;
+        }
+
+        /** Returns the hash that every matching packet has. */
+        long hash() {
+            long hash = 0;
+            for (long value : values) {
+                hash = hash * HASH_FACTOR + value;
+            }
+            return hash;
+        }
+
+        /** Returns the hash of the packet's bits that this flow matches. */
+        long hash(long[] packet) {
+            long hash = 0;
+            for (int i = 0; i < words.length; i++) {
+                hash = hash * HASH_FACTOR + (packet[words[i]] & masks[i]);
+            }
+            return hash;
         }
 
         boolean matches(long[] packet) {
@@ -100,7 +134,7 @@ final class Classifier {
         }
     }
 
-    private final SortedMap<Integer, List<CompiledFlow>> tables = new TreeMap<>();
+    private final SortedMap<Integer, ClassifierTable> tables = new TreeMap<>();
 
     /** The ports on which a controller would keep the nftables rule of the slot function. */
     private final SortedSet<Integer> markedPorts = new TreeSet<>();
@@ -129,7 +163,8 @@ final class Classifier {
         this.portExists = portExists;
         this.groups = new TreeMap<>(groups);
         for (Flow flow : flows) {
-            tables.computeIfAbsent(flow.key().table(), _ -> new ArrayList<>()).add(new CompiledFlow(flow));
+            tables.computeIfAbsent(flow.key().table(), _ -> new ClassifierTable())
+                    .add(flow);
             SlotMarkFlows.portOf(flow.key()).ifPresent(markedPorts::add);
         }
     }
@@ -138,12 +173,8 @@ final class Classifier {
         if (FlowKey.expires(table)) {
             return learned.find(table, packet);
         }
-        for (CompiledFlow compiled : tables.getOrDefault(table, List.of())) {
-            if (compiled.matches(packet)) {
-                return Optional.of(compiled.flow);
-            }
-        }
-        return Optional.empty();
+        ClassifierTable flows = tables.get(table);
+        return flows == null ? Optional.empty() : flows.find(packet);
     }
 
     /** Receives the effects of a packet on the flow tables. A trace has none. */
