@@ -16,7 +16,8 @@ const CONNECTION = {
 const CONNECTION_USAGE = '--endpoint HOST:PORT [--ca FILE [--cert FILE --key FILE]] [--token-file FILE]';
 
 /**
- * Parses a program's arguments; file options yield the file's contents. Prints an error and exits if an argument is invalid.
+ * Parses a program's arguments; file options yield the file's contents, and `files` has their paths.
+ * Prints an error and exits if an argument is invalid.
  *
  * @param {string} program name, for messages
  * @param {object} options the program's options beside the connection options, in the format of parseArgs
@@ -34,8 +35,10 @@ export function argumentsOf(program, options, usage) {
     if (values.cert !== undefined && values.ca === undefined) {
       throw new Error('--cert needs --ca: a certificate is shown only to a server that is known');
     }
+    values.files = {};
     for (const file of ['ca', 'cert', 'key', 'token-file']) {
       if (values[file] !== undefined) {
+        values.files[file] = values[file];
         values[file] = readFileSync(values[file]);
       }
     }

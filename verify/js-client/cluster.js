@@ -32,6 +32,9 @@ const schema = grpc.loadPackageDefinition(
   }),
 );
 
+/** The definitions of the RPCs, by name. */
+export const METHODS = schema.quorumlb.v1.ControlService.service;
+
 /** Returns the milliseconds for which an overloaded node asks the client to wait; undefined for any other error. */
 export function retryHint(refusal) {
   const [hint] = refusal.metadata?.get('grpc-retry-pushback-ms') ?? [];

@@ -7,9 +7,9 @@ import { randomUUID } from 'node:crypto';
 import { cpus } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { argumentsOf, number, USAGE } from '../../js-client/arguments.js';
-import { Cluster, status } from '../../js-client/cluster.js';
+import { Cluster } from '../../js-client/cluster.js';
 import { Figures, quantile } from './figures.js';
-import { apply, PREFIX, removeAll, siteOf } from './load.js';
+import { apply, PREFIX, removeAll, settled, siteOf } from './load.js';
 
 const values = argumentsOf(
   'bench-api',
@@ -33,7 +33,6 @@ const values = argumentsOf(
   '[--segment NAME --prefix NETWORK] [--host ADDRESS]... [--probe-port N] [--many-pools N] [--few-members N]' +
     ' [--pools N] [--members N] [--flips N] [--rate N] [--seconds N] [--watchers N] [--keep]',
 );
-const SETTLE_MILLIS = 600_000;
 const settings = numbers();
 const figures = new Figures();
 const cluster = new Cluster(values);
@@ -182,46 +181,6 @@ async function listing(members) {
   figures.add(`list ${members} members, median of 5`, quantile(times, 0.5), 'ms', 1_000);
 }
 
-/** Resolves to the benchmark's members that take no traffic, in one pool or in all. */
-async function waitingMembers(pool = '') {
-  const listed = await cluster.list('ListMembers', 'members', { pool });
-  return listed.filter(({ member, slots }) => member.pool.startsWith(PREFIX) && slots === 0);
-}
-
-/**
- * Waits until every benchmark member is eligible and every node has verified every pool. Resolves to the seconds.
- *
- * Listing all members would slow the cluster down, so it is repeated only when the last pool that was waiting is complete
- * and the cluster has converged.
- */
-async function settled() {
-  const begin = Date.now();
-  let lastWaiting = `${PREFIX}0`;
-  let problem = '';
-  while (Date.now() < begin + SETTLE_MILLIS) {
-    try {
-      const { converged, verdict } = await cluster.call('GetClusterStatus', { brief: true });
-      problem = converged ? `members of pool ${lastWaiting} take no traffic` : verdict;
-      if (converged && (await waitingMembers(lastWaiting)).length === 0) {
-        const waiting = await waitingMembers();
-        if (waiting.length > 0) {
-          lastWaiting = waiting.at(-1).member.pool;
-        } else if ((await cluster.call('GetClusterStatus', { brief: true })).converged) {
-          return (Date.now() - begin) / 1_000;
-        }
-      }
-    } catch (error) {
-      // A node rejects reads while it is more than five seconds behind, as it can be right after a large write.
-      if (error.code !== status.UNAVAILABLE) {
-        throw error;
-      }
-      problem = error.message;
-    }
-    await pause(500);
-  }
-  throw new Error(`not settled after ${SETTLE_MILLIS / 1_000} s: ${problem}`);
-}
-
 /** Generations by pool, and the flow-mods that all switches were sent. */
 async function standing() {
   const { pools, nodes } = await cluster.call('GetClusterStatus');
@@ -292,7 +251,7 @@ async function flips() {
 async function measure(segments) {
   const large = await apply(cluster, siteOf(values, segments, settings.manyPools, settings.fewMembers));
   figures.add(`apply ${settings.manyPools} pools x ${settings.fewMembers} members`, large, 'ms', 5_000);
-  figures.add('until every member is eligible and verified by every node', await settled(), 's');
+  figures.add('until every member is eligible and verified by every node', await settled(cluster), 's');
   await listing(settings.manyPools * settings.fewMembers);
   await writes();
   if (values.keep) {
@@ -301,7 +260,7 @@ async function measure(segments) {
   await removeAll(cluster, segments[0]?.name);
   const wide = await apply(cluster, siteOf(values, segments, settings.pools, settings.members));
   figures.add(`apply ${settings.pools} pools x ${settings.members} members`, wide, 'ms');
-  await settled();
+  await settled(cluster);
   await flips();
 }
 

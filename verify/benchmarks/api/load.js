@@ -8,6 +8,7 @@ export const PREFIX = 'bench-';
 
 const FIRST_PORT = 10_000;
 const APPLY_MILLIS = 60_000;
+const SETTLE_MILLIS = 600_000;
 const TRIES = 60;
 const PAUSE_MILLIS = 500;
 
@@ -60,12 +61,54 @@ export async function apply(cluster, site) {
   return millis;
 }
 
-/** Deletes all pools of the measurement with their members, and a segment if it was made for it. */
+/** Resolves to the benchmark's members that take no traffic, in one pool or in all. */
+async function waitingMembers(cluster, pool = '') {
+  const listed = await cluster.list('ListMembers', 'members', { pool });
+  return listed.filter(({ member, slots }) => member.pool.startsWith(PREFIX) && slots === 0);
+}
+
+/**
+ * Waits until every benchmark member is eligible and every node has verified every pool. Resolves to the seconds.
+ *
+ * Listing all members would slow the cluster down, so it is repeated only when the last pool that was waiting is complete
+ * and the cluster has converged.
+ */
+export async function settled(cluster) {
+  const begin = Date.now();
+  let lastWaiting = `${PREFIX}0`;
+  let problem = '';
+  while (Date.now() < begin + SETTLE_MILLIS) {
+    try {
+      const { converged, verdict } = await cluster.call('GetClusterStatus', { brief: true });
+      problem = converged ? `members of pool ${lastWaiting} take no traffic` : verdict;
+      if (converged && (await waitingMembers(cluster, lastWaiting)).length === 0) {
+        const waiting = await waitingMembers(cluster);
+        if (waiting.length > 0) {
+          lastWaiting = waiting.at(-1).member.pool;
+        } else if ((await cluster.call('GetClusterStatus', { brief: true })).converged) {
+          return (Date.now() - begin) / 1_000;
+        }
+      }
+    } catch (error) {
+      // A node rejects reads while it is more than five seconds behind, as it can be right after a large write.
+      if (error.code !== status.UNAVAILABLE) {
+        throw error;
+      }
+      problem = error.message;
+    }
+    await pause(500);
+  }
+  throw new Error(`not settled after ${SETTLE_MILLIS / 1_000} s: ${problem}`);
+}
+
+/** Deletes all objects of the measurement, and a segment if it was made for it. */
 export async function removeAll(cluster, segment) {
   for (let tries = 1; ; tries++) {
     const { site, revision } = await cluster.call('Export', {}, APPLY_MILLIS);
     const ours = ({ name }) => name.startsWith(PREFIX);
-    site.pools = site.pools.filter((pool) => !ours(pool));
+    for (const kind of ['pools', 'listeners', 'load_balancers', 'prefix_lists']) {
+      site[kind] = site[kind].filter((object) => !ours(object));
+    }
     site.members = site.members.filter(({ pool }) => !pool.startsWith(PREFIX));
     site.segments = site.segments.filter(({ name }) => name !== segment);
     try {
