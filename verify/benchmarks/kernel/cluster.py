@@ -5,7 +5,7 @@ import os
 import socket
 import struct
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from kernel.forwarders import NETLINK_NETFILTER, PIPELINES
@@ -74,9 +74,10 @@ def _is_compiler(thread: Path) -> bool:
 class Controller:
     """The program SourceNatBenchNode in the current namespace."""
 
-    def __init__(self, number: int, peers: str, datapath: str = "SYSTEM") -> None:
+    def __init__(self, number: int, peers: str, datapath: str = "SYSTEM", options: Sequence[str] = ()) -> None:
         self.number = number
-        command = [*(PIPELINES / "java").read_text().splitlines(), str(number), datapath, peers]
+        *jvm, program, directory = (PIPELINES / "java").read_text().splitlines()
+        command = [*jvm, *options, program, directory, str(number), datapath, peers]
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
     def __enter__(self) -> "Controller":
@@ -92,6 +93,9 @@ class Controller:
     def compiling(self) -> int:
         """Returns the instructions of the JIT compiler so far."""
         return sum(int((thread / "schedstat").read_text().split()[0]) for thread in self.compilers())
+
+    def private_megabytes(self) -> float:
+        return int(Path(f"/proc/{self.process.pid}/status").read_text().partition("RssAnon:")[2].split()[0]) / 1024
 
     def call(self, command: str) -> int:
         assert self.process.stdin and self.process.stdout

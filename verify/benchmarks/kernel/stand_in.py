@@ -73,13 +73,14 @@ class StandIn(NamedTuple):
 
 
 @contextlib.contextmanager
-def stand_in() -> Iterator[StandIn]:
+def stand_in(*jvm_options: str) -> Iterator[StandIn]:
+    """Yields the running cluster. The options override the launcher's."""
     with three_hosts() as (hosts, _, wire), contextlib.ExitStack() as running:
         cluster = StandIn(hosts, [], wire)
         for host in hosts:
             host.enter()
             run("nft -f -", USE_LABELS)
-            cluster.controllers.append(running.enter_context(Controller(host.number, "LIVE")))
+            cluster.controllers.append(running.enter_context(Controller(host.number, "LIVE", options=jvm_options)))
         hosts[0].enter()
         run("sysctl net.ipv4.ip_forward=1 net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.eth0.send_redirects=0")
         run("ip -batch -", LINKS)
