@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -112,6 +114,14 @@ record Configuration(Map<ObjectKey, Message> objects, Map<ObjectKey, HeldAs> hol
                 && pool(member.getPool())
                         .filter(pool -> !pool.getFollow().isEmpty())
                         .isPresent();
+    }
+
+    /** Returns the objects as a manifest describes them: without the members that come from DNS. */
+    Set<Message> exported() {
+        return objects.values().stream()
+                .filter(object -> !(object instanceof Member member && member.hasDiscovery()))
+                .map(Configuration::comparable)
+                .collect(Collectors.toSet());
     }
 
     Optional<Message> get(ObjectKey key) {

@@ -71,7 +71,7 @@ final class Handshakes {
     }
 
     /** A reset can only follow a SYN-ACK, even if the client has not seen its connection open. */
-    private static boolean failedInHandshake(Connection connection) {
+    static boolean failedInHandshake(Connection connection) {
         return connection.transport() == Transport.TCP
                 && connection.established().isEmpty()
                 && switch (connection.outcome()) {

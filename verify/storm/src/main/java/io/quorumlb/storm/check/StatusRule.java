@@ -47,7 +47,9 @@ final class StatusRule {
         List<Finding> findings = new ArrayList<>();
         for (Causes causes : run.listeners) {
             var rule = new StatusRule(run, causes);
+            var share = new FailedShare(run, causes);
             for (List<Services> samples : byNode.values()) {
+                rule.checkShare(samples, share);
                 rule.stretches(samples, ServiceStatus::getState).forEach(rule::checkState);
                 rule.stretches(samples, ServiceStatus::getServing).forEach(rule::checkMembers);
             }
@@ -81,6 +83,23 @@ final class StatusRule {
         return stretches.stream()
                 .filter(stretch -> stretch.span().length() > LAG)
                 .toList();
+    }
+
+    private void checkShare(List<Services> samples, FailedShare share) {
+        for (Services sample : samples) {
+            Optional<ServiceStatus> serving =
+                    sample.of(service.name).filter(status -> status.getState() == ServiceState.SERVICE_STATE_SERVING);
+            List<Connection> failed =
+                    serving.isPresent() ? share.evidentAt(sample.call().at()) : List.of();
+            if (!failed.isEmpty()) {
+                report(
+                        "%s was reported as serving while at least %d %% of its handshakes failed"
+                                .formatted(service.name, FailedShare.PERCENT),
+                        new Stretch(List.of(sample), serving.orElseThrow()),
+                        List.of(failed.getFirst(), failed.getLast()));
+                return;
+            }
+        }
     }
 
     private void checkState(Stretch stretch) {

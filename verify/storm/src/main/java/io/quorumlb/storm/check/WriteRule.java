@@ -127,7 +127,7 @@ final class WriteRule {
         expectedRevision(write)
                 .filter(expected ->
                         !found.contains(expected) && (created || write.options().hasExpectedRevision()))
-                .filter(expected -> expected > found.to() || !areClusterRevisions(expected + 1, found.from()))
+                .filter(expected -> expected > found.to() || !isBookkeeping(expected, found.from()))
                 .ifPresent(expected -> report(
                         "a write that expected revision %d succeeded at revision %d".formatted(expected, found.to()),
                         outcome));
@@ -143,13 +143,21 @@ final class WriteRule {
         }
     }
 
-    /** The cluster's own revisions, such as the steps of a ramp, need not fail a precondition. */
-    private boolean areClusterRevisions(long from, long to) {
-        return LongStream.rangeClosed(from, to)
-                .allMatch(revision -> run.log
-                        .creating(revision)
-                        .filter(commit -> commit.write().isEmpty())
-                        .isPresent());
+    /** The cluster's own revisions need not fail a precondition if they leave the export unchanged, as a ramp's steps do. */
+    private boolean isBookkeeping(long expected, long found) {
+        Optional<Revision> before = run.revisions.at(expected);
+        Optional<Revision> after = run.revisions.at(found);
+        return LongStream.rangeClosed(expected + 1, found)
+                        .allMatch(revision -> run.log
+                                .creating(revision)
+                                .filter(commit -> commit.write().isEmpty())
+                                .isPresent())
+                && (before.isEmpty()
+                        || after.isEmpty()
+                        || before.get()
+                                .configuration()
+                                .exported()
+                                .equals(after.get().configuration().exported()));
     }
 
     private static Optional<Long> expectedRevision(Write write) {

@@ -5,6 +5,7 @@ import static io.quorumlb.storm.check.Edits.assertViolates;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.proto.v1.EmptyPolicy;
+import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.HeldAs;
 import io.quorumlb.proto.v1.ServiceState;
 import io.quorumlb.storm.history.Connection;
@@ -99,6 +100,35 @@ class StatusRuleTest {
                 failing.get().fault(Kind.SLOW_MEMBER_LINK, 29, 50, "be4").history());
         assertValid(limited.apply(5));
         assertViolates(Rule.STATUS, claim, limited.apply(500));
+    }
+
+    /** One attempt, so that a member's limit fails five handshakes per second from second 30 on. */
+    private static Scenario limitedMember(Forwarding mode, int servedPerSecond, double until) {
+        return new Scenario(120, pool -> pool.setForwarding(mode).setConnectAttempts(1))
+                .serving(servedPerSecond)
+                .fault(Kind.LIMIT_MEMBER, 29, 90, "be1")
+                .failing(30, until, Outcome.REFUSED);
+    }
+
+    @Test
+    void sourceNatServiceIsNotServingWhileAMembersLimitFailsItsClients() {
+        History history = limitedMember(Forwarding.FORWARDING_SOURCE_NAT, 5, 60).history();
+
+        assertViolates(Rule.STATUS, "serving while at least 15 % of its handshakes failed", history);
+        assertValid(state(history, 45, 85, ServiceState.SERVICE_STATE_DEGRADED));
+        assertViolates(Rule.STATUS, "at least 15 %", state(history, 50, 85, ServiceState.SERVICE_STATE_DEGRADED));
+    }
+
+    @Test
+    void failuresThatTheNodesNeedNotHaveCountedLeaveAServiceServing() {
+        Forwarding counted = Forwarding.FORWARDING_SOURCE_NAT;
+
+        assertValid(limitedMember(counted, 5, 33).history());
+        assertValid(limitedMember(counted, 40, 80).history());
+        assertValid(limitedMember(Forwarding.FORWARDING_NAT, 5, 60).history());
+        assertValid(limitedMember(counted, 5, 60)
+                .fault(Kind.SLOW_MEMBER_LINK, 35, 60, "be2")
+                .history());
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.Message;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.DeleteMemberRequest;
+import io.quorumlb.proto.v1.DiscoveryState;
 import io.quorumlb.proto.v1.DrainMemberRequest;
 import io.quorumlb.proto.v1.DrainMemberResponse;
 import io.quorumlb.proto.v1.UndoRequest;
@@ -130,6 +131,22 @@ class WriteRuleTest {
             assertValid(scenario.history());
         } else {
             assertViolation("expected revision " + expected + " succeeded at revision 6");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void preconditionPassesTheClustersRevisionsOnlyIfTheyKeepTheExport(boolean changesExport) {
+        scenario.discover(4, "10.20.0.9:80", DiscoveryState.DISCOVERY_STATE_ACTIVE)
+                .changeListener(5, listener -> changesExport ? listener.putLabels("a", "b") : listener);
+        Message request = weightRequest(10, "be1", 7)
+                .setOptions(options(10).setExpectedRevision(6))
+                .build();
+        commit(10.05, request).acknowledge(10, "n1", request);
+        if (changesExport) {
+            assertViolation("expected revision 6 succeeded at revision 8");
+        } else {
+            assertValid(scenario.history());
         }
     }
 
