@@ -154,7 +154,11 @@ public final class Planner {
                 && !eligibility.hasCandidate()
                 && !(pool.singlePrimary() && isConverted());
         if (disrupts && !state.overriddenGuards(pool).contains(Guard.DISRUPTION)) {
-            return withoutDisruption(eligibility, needless);
+            return withoutChange(eligibility, disruption(needless));
+        }
+        Optional<Hold> early = disrupts ? awaitNewMembers(next) : Optional.empty();
+        if (early.isPresent()) {
+            return withoutChange(eligibility, early.get());
         }
         GenerationCause cause = disrupts ? GenerationCause.OVERRIDE : cause(eligibility, true);
         return commit(eligibility, next, definition(next), cause, Basis.CONFIGURED, eligibility.holds());
@@ -193,16 +197,36 @@ public final class Planner {
         return new Plan.Commit(command, new TableChange(current, last.definition()).movement(), new TreeSet<>(), holds);
     }
 
+    /** An override lets the traffic move to new members, but not before one of them can take it. */
+    private Optional<Hold> awaitNewMembers(List<TableMember> next) {
+        List<Member> added = configured.stream()
+                .filter(member -> state.acceptsTraffic(member) && member.ceiling() > 0)
+                .filter(member ->
+                        current.flatMap(last -> last.member(member.id())).isEmpty())
+                .toList();
+        if (added.isEmpty() || next.stream().anyMatch(member -> member.effectiveWeight() > 0)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                added.stream().allMatch(member -> view.verdict(member.id()) instanceof Verdict.Down)
+                        ? Hold.of(
+                                Guard.DISRUPTION,
+                                "only new members would serve, and they are down: held despite the override until one is up")
+                        : Hold.of(Guard.SETTLING, "the change waits for the first checks of the new members"));
+    }
+
+    private Hold disruption(int needless) {
+        return Hold.of(
+                Guard.DISRUPTION,
+                ("the configuration would move %d of %d slots of members that are not down (limit %d %%):"
+                                + " held until the change is reduced or the guard is overridden")
+                        .formatted(needless, pool.slots(), pool.guards().movedMax()));
+    }
+
     /** Holds back the configuration change, and applies health changes to the previous generation's members. */
-    private Plan withoutDisruption(Eligibility.Result eligibility, int needless) {
-        List<Hold> holds = with(
-                eligibility.holds(),
-                Hold.of(
-                        Guard.DISRUPTION,
-                        ("the configuration would move %d of %d slots of members that are not down (limit %d %%):"
-                                        + " held until the change is reduced or the guard is overridden")
-                                .formatted(needless, pool.slots(), pool.guards().movedMax())));
-        return overPrevious(eligibility, eligibility.eligible(), holds, isDueWithSameTable(eligibility));
+    private Plan withoutChange(Eligibility.Result eligibility, Hold hold) {
+        return overPrevious(
+                eligibility, eligibility.eligible(), with(eligibility.holds(), hold), isDueWithSameTable(eligibility));
     }
 
     /**
