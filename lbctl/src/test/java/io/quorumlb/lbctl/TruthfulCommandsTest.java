@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -164,6 +166,37 @@ class TruthfulCommandsTest {
         fails("diff" + swapped);
         ok("apply --override-guard --wait installed" + swapped);
         ok("diff" + swapped);
+    }
+
+    @Test
+    void previewOfAnyCommandOnAHeldPoolExitsLikeTheCommand() throws IOException {
+        serve("stuck", 19);
+        fails("apply" + file("stuck", 19, 0, 100));
+
+        assertAll(Stream.of(
+                        "pool set stuck --rise 1",
+                        "service set stuck --monitor tcp",
+                        "service set stuck --label a=b",
+                        "monitor set stuck --fall 2",
+                        "pool guards stuck --flap-limit 0",
+                        "pool min-eligible stuck 1",
+                        "pool override stuck --guard flapping",
+                        "pool create follower --follow stuck --port 81",
+                        "pool delete follower",
+                        "listener create extra 10.98.0.119:80 --pool stuck",
+                        "listener set extra --connection-rate 5",
+                        "listener delete extra",
+                        "listener delete stuck.443",
+                        "member release stuck/blue",
+                        "member set stuck/blue --label c=d",
+                        "pool compact stuck",
+                        "pool upgrade stuck --slots 2048",
+                        "service delete stuck")
+                .map(command -> () -> {
+                    CommandResult preview = cluster.runWithDefaultTimeout(command + " --dry-run");
+                    CommandResult real = cluster.runWithDefaultTimeout(command);
+                    assertTrue(preview.status() == real.status() && real.status() <= 1, preview + "\n" + real);
+                }));
     }
 
     @Test

@@ -44,7 +44,7 @@ public final class PoolCompact implements SessionCommand {
                 .build();
         if (dryRun) {
             session.show(stub -> stub.compactPool(request), (response, page) -> page.line(describe(response)));
-            return ExitCode.SUCCESS;
+            return session.checked().predictHolds(name);
         }
         return session.checked()
                 .writeAndWait(

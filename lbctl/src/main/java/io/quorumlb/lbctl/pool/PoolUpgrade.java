@@ -88,7 +88,7 @@ public final class PoolUpgrade implements SessionCommand {
         var view = new UpgradeView(name, changeRequested);
         if (plan || !changeRequested) {
             session.show(stub -> stub.upgradePool(dryRun), view);
-            return ExitCode.SUCCESS;
+            return changeRequested ? session.checked().predictHolds(name) : ExitCode.SUCCESS;
         }
         UpgradePoolResponse planned = session.query(stub -> stub.upgradePool(dryRun));
 

@@ -47,6 +47,7 @@ public final class CheckedWrites {
             Function<R, Long> revision,
             View<? super R> view) {
         try (ClusterClient client = clients.connect()) {
+            guards.expectCheck();
             R response = client.write(call);
             return guards.report(
                     client,
@@ -100,6 +101,7 @@ public final class CheckedWrites {
             Function<ControlServiceBlockingStub, R> call, String pool, Function<R, Long> revision, String done) {
         // The write keeps the short timeout, so that an unresponsive node is skipped quickly.
         try (ClusterClient client = clients.connect()) {
+            guards.expectCheck();
             long written = revision.apply(client.write(call));
             console.printMessage(
                     createdNoRevision(written)
@@ -138,6 +140,7 @@ public final class CheckedWrites {
             View<? super R> view,
             Function<R, WaitScope> scopes) {
         try (ClusterClient client = clients.connect()) {
+            guards.expectCheck();
             R response = client.write(call);
             WaitScope scope = scopes.apply(response);
             SortedSet<String> awaited = new TreeSet<>(pools.apply(response));
@@ -171,6 +174,13 @@ public final class CheckedWrites {
             return worst == ExitCode.SUCCESS
                     ? waits.servingWait(client, budget).await(members.apply(response), scope.members())
                     : worst;
+        }
+    }
+
+    /** Reports the holds that would fail a write which leaves a pool's members as they are, and returns its exit code. */
+    public ExitCode predictHolds(String pool) {
+        try (ClusterClient client = clients.connect()) {
+            return guards.report(client, List.of(pool), 0, _ -> {});
         }
     }
 

@@ -23,6 +23,7 @@ final class GuardReport {
     private final Console console;
     private final Set<String> reported = new HashSet<>();
     private boolean commitSuffices;
+    private boolean expected;
 
     GuardReport(Console console) {
         this.console = console;
@@ -31,6 +32,15 @@ final class GuardReport {
     /** Lets the command succeed although a guard holds its change, because the user has asked only for the commit. */
     void acceptCommit() {
         commitSuffices = true;
+    }
+
+    /** Notes that the command checks the holds after its write. A dry run ends the command before that. */
+    void expectCheck() {
+        expected = true;
+    }
+
+    boolean isCheckExpected() {
+        return expected;
     }
 
     /** Returns the exit code of a write with these holds. */

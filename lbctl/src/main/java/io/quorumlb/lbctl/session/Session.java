@@ -84,7 +84,7 @@ public final class Session {
             return denied;
         }
         // An earlier hold does not fail a command such as 'pool set'.
-        boolean unaffected = isDryRun() && forecast.leavesMembers();
+        boolean unaffected = isDryRun() && (!guards.isCheckExpected() || forecast.leavesMembers());
         return ended == ExitCode.SUCCESS && !unaffected ? guards.exitCode(forecast.holds()) : ended;
     }
 
@@ -183,6 +183,7 @@ public final class Session {
             Function<ControlServiceBlockingStub, R> read,
             Function<R, Function<ControlServiceBlockingStub, ApplyResponse>> write) {
         try (ClusterClient client = clients.connect()) {
+            guards.expectCheck();
             ApplyResponse response = ConflictRetry.run(() -> client.write(write.apply(client.read(read))));
             SortedSet<String> affected = ApplyView.affectedPools(response.getChangesList());
             affected.addAll(pools);
