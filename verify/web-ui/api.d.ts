@@ -174,13 +174,13 @@ declare namespace Api {
     by: string;
   }
   /** The report is present once the node has sent a heartbeat. */
-  type NodeStatus = { node: string; ageMillis: number; voting: string; witness: boolean; verifiedPools: number; ownedVips: string[]; ownedVipCount: number; maintenance?: NodeMaintenance } & (
+  type NodeStatus = { node: string; ageMillis: number; voting: string; witness: boolean; verifiedPools: number; ownedVips: string[]; ownedVipCount: number; state: StatusText; problems: string[]; poolVerification: string; maintenance?: NodeMaintenance } & (
     | { reachable: true; heard: true; report: NodeReport }
     | { reachable: false; heard: boolean; report?: NodeReport }
   );
   interface Vip {
     address: string;
-    provisionalHolder: string;
+    display: StatusText;
     reason: string;
     conflicts: string[];
   }
@@ -195,6 +195,8 @@ declare namespace Api {
     leaderlessMillis: string;
     quorumLoss?: { state: StatusText; explanation: string[] };
     warnings: string[];
+    problems: string[];
+    redundancyText: StatusText;
     redundancy?: { state: string; risks: { node: string; reason: string }[]; unknownReason: string };
   }
 

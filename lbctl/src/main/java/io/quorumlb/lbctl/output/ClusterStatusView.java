@@ -11,6 +11,7 @@ import io.quorumlb.proto.v1.SourceNatReport;
 import io.quorumlb.proto.v1.SwitchReport;
 import io.quorumlb.proto.v1.TimedMember;
 import io.quorumlb.proto.v1.Vip;
+import io.quorumlb.service.NodeDisplays;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -219,7 +220,7 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
         }
         page.blankLine()
                 .table(VipTable.of(status.getVipsList().stream()
-                        .sorted(Comparator.comparing((Vip vip) -> !VipTable.hasProblem(vip))
+                        .sorted(Comparator.comparing((Vip vip) -> !NodeDisplays.hasProblem(vip))
                                 .thenComparing(vip -> vip.getProvisionalHolder().isEmpty()))
                         .limit(VIPS_MAX)
                         .toList()));

@@ -6,9 +6,12 @@ import io.quorumlb.proto.v1.NodeReport;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.PeerTls;
 import io.quorumlb.proto.v1.RaftRole;
+import io.quorumlb.proto.v1.StatusText;
 import io.quorumlb.proto.v1.SwitchFingerprint;
 import io.quorumlb.proto.v1.SwitchReport;
 import io.quorumlb.proto.v1.VotingRole;
+import io.quorumlb.service.NodeDisplays;
+import io.quorumlb.service.NodeDisplays.Forwarding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -210,31 +213,23 @@ public final class NodeTable {
     private static Cell traffic(NodeStatus node) {
         NodeReport report = node.getReport();
         String active = hasBgp(node) ? "announced" : "ready";
-        if (node.getWitness() && !node.hasMaintenance()) {
-            return Cell.of("witness");
-        }
-        if (node.hasMaintenance()) {
-            return new Cell(
-                    (report.getAnnounced() && node.getReachable() ? active + ", " : "")
-                            + MaintenanceText.of(node.getMaintenance()),
-                    Cell.Tone.WARNING);
-        }
-        if (report.getAnnounced()) {
-            return report.getRoutes().getGapsCount() == 0
-                    ? Cell.of(active)
-                    : new Cell(
-                            "partly " + active + ": "
-                                    + report.getRoutes().getGaps(0).getReason(),
-                            Cell.Tone.BAD);
-        }
         String reason = report.getNotAnnouncedReason().isEmpty() ? "" : ": " + report.getNotAnnouncedReason();
-        if (hasBgp(node)) {
-            return new Cell("withdrawn" + reason, Cell.Tone.BAD);
-        }
-        // A new cluster has nothing to forward.
-        return report.getPoolsCount() == 0 && report.getDatapath().getConnected()
-                ? Cell.of("idle" + reason)
-                : new Cell("not ready" + reason, Cell.Tone.BAD);
+        Forwarding forwarding = Forwarding.of(node);
+        String text = switch (forwarding) {
+            case MAINTENANCE ->
+                (report.getAnnounced() && node.getReachable() ? active + ", " : "")
+                        + MaintenanceText.of(node.getMaintenance());
+            case WITNESS -> "witness";
+            case FORWARDING -> active;
+            case PARTLY_FORWARDING ->
+                "partly " + active + ": " + report.getRoutes().getGaps(0).getReason();
+            case IDLE -> "idle" + reason;
+            case NOT_FORWARDING -> (hasBgp(node) ? "withdrawn" : "not ready") + reason;
+        };
+        return Cell.of(StatusText.newBuilder()
+                .setText(text)
+                .setSeverity(forwarding.severity())
+                .build());
     }
 
     private static String peers(NodeReport report) {
@@ -248,6 +243,8 @@ public final class NodeTable {
         String age = DurationText.ofMillis(node.getAgeMillis());
         return node.getReachable()
                 ? Cell.of(age)
-                : new Cell("unreachable " + age, node.hasMaintenance() ? Cell.Tone.WARNING : Cell.Tone.BAD);
+                : Cell.of(NodeDisplays.state(node).toBuilder()
+                        .setText("unreachable " + age)
+                        .build());
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlb.lbctl.output;
 
 import io.quorumlb.proto.v1.Vip;
-import io.quorumlb.proto.v1.VipState;
+import io.quorumlb.service.NodeDisplays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,7 +16,7 @@ public final class VipTable {
                 .wideOnly("PREVIOUS", "REVISION", "DETAIL")
                 .truncate("LISTENERS");
         for (Vip vip : vips) {
-            Cell state = state(vip);
+            Cell state = Cell.of(NodeDisplays.state(vip));
             List<String> details = Stream.concat(
                             Stream.of(vip.getReason(), vip.getPreferenceReason()), vip.getConflictsList().stream())
                     .filter(detail -> !detail.isEmpty())
@@ -34,20 +34,5 @@ public final class VipTable {
             details.forEach(detail -> table.note("%s: %s".formatted(vip.getAddress(), detail), state.tone()));
         }
         return vips.stream().allMatch(vip -> vip.getPreferredNodesCount() == 0) ? table.wideOnly("PREFERRED") : table;
-    }
-
-    /** Returns true if no node answers for the VIP although one should, or if a foreign host answers too. */
-    static boolean hasProblem(Vip vip) {
-        return vip.getState() == VipState.VIP_STATE_UNANSWERED || vip.getConflictsCount() > 0;
-    }
-
-    private static Cell state(Vip vip) {
-        if (!vip.getProvisionalHolder().isEmpty()) {
-            return new Cell(
-                    "provisional (%s)".formatted(vip.getProvisionalHolder()),
-                    hasProblem(vip) ? Cell.Tone.BAD : Cell.Tone.WARNING);
-        }
-        Cell.Tone usual = vip.getState() == VipState.VIP_STATE_ANSWERED ? Cell.Tone.GOOD : Cell.Tone.WARNING;
-        return new Cell(EnumNames.lower(VipState.class, vip.getStateValue()), hasProblem(vip) ? Cell.Tone.BAD : usual);
     }
 }

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.access.JoinOffers;
+import io.quorumlb.node.access.RoleWarnings;
 import io.quorumlb.node.api.cluster.LeadershipTransferHandler;
 import io.quorumlb.node.api.cluster.MaintenanceHandler;
 import io.quorumlb.node.api.cluster.MembershipHandler;
@@ -22,6 +23,8 @@ import io.quorumlb.proto.v1.ControlServiceGrpc;
 import io.quorumlb.proto.v1.OfferJoinResponse;
 import io.quorumlb.proto.v1.RemoveNodeResponse;
 import io.quorumlb.proto.v1.ReplaceNodeResponse;
+import io.quorumlb.proto.v1.ServeAloneRequest;
+import io.quorumlb.proto.v1.ServeAloneResponse;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.TransferLeadershipResponse;
@@ -78,7 +81,7 @@ record NodeRpcs(
         rpcs.unary(ControlServiceGrpc.getGetNodeMaintenanceMethod(), maintenance::get);
         rpcs.unary(ControlServiceGrpc.getTransferLeadershipMethod(), this::transferLeadership);
         rpcs.dryRun(ControlServiceGrpc.getTransferLeadershipMethod(), leadershipTransfer::dryRun);
-        rpcs.unary(ControlServiceGrpc.getServeAloneMethod(), request -> serveAlone.respond(request, rpcs.now()));
+        rpcs.unary(ControlServiceGrpc.getServeAloneMethod(), this::serveAlone);
         rpcs.write(ControlServiceGrpc.getSetProvisionalTakeoverMethod(), Commands::of);
         rpcs.read(
                 ControlServiceGrpc.getListVipsMethod(),
@@ -109,5 +112,13 @@ record NodeRpcs(
             }
         }
         return response;
+    }
+
+    private ServeAloneResponse serveAlone(ServeAloneRequest request) {
+        var response = serveAlone.respond(request, rpcs.now()).toBuilder();
+        if (request.getDryRun()) {
+            RoleWarnings.find(ControlServiceGrpc.getServeAloneMethod(), request).ifPresent(response::addWarnings);
+        }
+        return response.build();
     }
 }

@@ -4,12 +4,12 @@ import { h, render } from './dom.js';
 import { formatInteger } from './format.js';
 import { describeSource, showHeading, showSections } from './layout.js';
 import { loadMembers, showMembers } from './members.js';
-import { describeMaintenance, nodeRole, nodeState } from './node-text.js';
+import { describeMaintenance, nodeRole } from './node-text.js';
 import { verifiedPools } from './nodes.js';
 import { showProblems } from './problems.js';
 import { loadServices, showServices } from './services.js';
 import { showSimulated, showTraffic, TrafficHistory } from './traffic.js';
-import { factsView } from './widgets.js';
+import { factsView, toned } from './widgets.js';
 
 /** The page of one node. Its services and members show only the traffic through this node. */
 const NOT_FOUND = 404;
@@ -35,7 +35,7 @@ export class NodePage {
       this.changes.load(),
     ]);
     return () => {
-      showHeading({ title: node.node, state: nodeState(node, status), detail: describeSource(status), cluster: status.clusterId });
+      showHeading({ title: node.node, state: toned(node.state), detail: describeSource(status), cluster: status.clusterId });
       const problems = showProblems(status, [node]).any;
       showSections({ facts: true, problems, traffic: forwards, services: forwards, members: true, changes: true });
       render('facts', factsView([

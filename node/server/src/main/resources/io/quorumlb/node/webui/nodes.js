@@ -1,13 +1,13 @@
 import { render } from './dom.js';
 import { DASH, formatInteger } from './format.js';
-import { describeMaintenance, nodeProblems, nodeRole, nodeState, unverifiedReason } from './node-text.js';
+import { describeMaintenance, nodeRole } from './node-text.js';
 import { Table, TRAFFIC_COLUMNS } from './table.js';
-import { linkTo, note, stateView } from './widgets.js';
+import { linkTo, note, stateView, statusView, toned } from './widgets.js';
 
 /** The table of nodes. A cluster has at most 100, so the browser sorts them. */
 const TONES = ['bad', 'warn', 'good', 'idle'];
 
-/** @typedef {{node: Api.NodeStatus, state: ReturnType<typeof nodeState>, reason: string, verified: string, status: {traffic?: Api.Traffic}}} Row */
+/** @typedef {{node: Api.NodeStatus, state: ReturnType<typeof toned>, reason: string, verified: string, status: {traffic?: Api.Traffic}}} Row */
 
 /** @type {Record<string, (row: Row) => number | undefined>} */
 const KEYS = {
@@ -39,20 +39,13 @@ const table = new Table('nodes', 'node-', COLUMNS, ({ node }) => node.node);
 export function showNodes(nodes, status, traffic, { pool, explained }) {
   const rows = nodes.map((node) => ({
     node,
-    state: nodeState(node, status),
-    reason: describeMaintenance(node.maintenance) || (explained?.has(node.node) ? '' : (nodeProblems(node, status)[0] ?? '')),
-    verified: pool ? verifiedPool(node, pool) : verifiedPools(node, status),
+    state: toned(node.state),
+    reason: describeMaintenance(node.maintenance) || (explained?.has(node.node) ? '' : (node.problems[0] ?? '')),
+    verified: pool ? verifiedPool(node) : verifiedPools(node, status),
     status: traffic.nodes.find((one) => one.node === node.node) ?? {},
   }));
   render('nodes', table.view(rows.toSorted(compare)));
-  render('redundancy', [redundancyView(status)]);
-}
-
-/** @param {Api.ClusterStatus} status */
-function redundancyView({ redundancy }) {
-  if (redundancy?.state === 'REDUNDANCY_STATE_REDUNDANT') return stateView('good', 'survives the loss of any one node');
-  if (redundancy?.state === 'REDUNDANCY_STATE_AT_RISK') return stateView('warn', `would not survive the loss of ${redundancy.risks.map(({ node }) => node).join(' or ')}`);
-  return stateView('idle', 'redundancy unknown');
+  render('redundancy', [statusView(status.redundancyText)]);
 }
 
 /**
@@ -63,12 +56,9 @@ export function verifiedPools(node, { poolCount }) {
   return node.reachable && !node.witness ? `${formatInteger(node.verifiedPools)}/${formatInteger(poolCount)} pools` : DASH;
 }
 
-/**
- * @param {Api.NodeStatus} node
- * @param {Api.PoolStatus} pool
- */
-function verifiedPool(node, pool) {
-  return node.reachable && !node.witness ? unverifiedReason(node.report, pool) || `generation ${pool.generation}` : DASH;
+/** @param {Api.NodeStatus} node */
+function verifiedPool(node) {
+  return node.reachable && !node.witness ? node.poolVerification : DASH;
 }
 
 /**

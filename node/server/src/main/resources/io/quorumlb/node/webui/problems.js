@@ -1,6 +1,5 @@
 import { h, render } from './dom.js';
 import { count, formatInteger } from './format.js';
-import { clusterConditions, nodeProblems, nodeState } from './node-text.js';
 import { place } from './route.js';
 import { linkTo, stateView, toned } from './widgets.js';
 
@@ -32,7 +31,7 @@ const OVERVIEW_REASONS_MAX = 3;
 export function showProblems(status, nodes, { causes, servicesOmitted } = { causes: [], servicesOmitted: 0 }) {
   const overview = place().kind === 'overview';
   const quorum = lostQuorum(status);
-  const troubled = nodeEntries(nodes.filter(({ node }) => !overview || !quorum?.nodes?.includes(node)), status);
+  const troubled = nodeEntries(nodes.filter(({ node }) => !overview || !quorum?.nodes?.includes(node)));
   const ofNodes = [...(quorum ? [quorum] : []), ...troubled.slice(0, NODE_ENTRIES_MAX)];
   const ofServices = causes.filter((cause) => !addEffect(cause, ofNodes)).map(serviceEntry);
   const problems = [
@@ -81,13 +80,12 @@ function lostQuorum({ quorumLoss, nodes }) {
 /**
  * Nodes with the same problems share an entry.
  * @param {Api.NodeStatus[]} nodes
- * @param {Api.ClusterStatus} status
  */
-function nodeEntries(nodes, status) {
+function nodeEntries(nodes) {
   /** @type {Map<string, Problem>} */
   const entries = new Map();
   for (const node of nodes) {
-    const [state, reasons] = [nodeState(node, status), nodeProblems(node, status)];
+    const [state, reasons] = [toned(node.state), node.problems];
     // Each unreachable node has its own age.
     const kind = node.reachable ? JSON.stringify([state, reasons]) : node.node;
     const names = [...(entries.get(kind)?.nodes ?? []), node.node];
@@ -127,25 +125,13 @@ function serviceEntry(cause) {
 function vipEntries({ vips }, causes) {
   const reported = causes.flatMap(({ reasons }) => reasons);
   return vips
-    .map(({ address, reason, conflicts, provisionalHolder }) => ({
+    .map(({ address, reason, conflicts, display }) => ({
       key: `vip ${address}`,
-      state: vipState(conflicts, provisionalHolder),
+      state: toned(display),
       subject: [h('a', { href: `/?${new URLSearchParams({ q: address })}` }, `VIP ${address}`)],
       reasons: [reason && !reported.some((text) => text.includes(`VIP ${address}: `)) ? reason : '', ...conflicts.filter((conflict) => !reported.some((text) => text.includes(conflict)))].filter(Boolean),
     }))
     .filter(({ reasons }) => reasons.length > 0);
-}
-
-/**
- * @param {string[]} conflicts
- * @param {string} provisionalHolder
- * @returns {Problem['state']}
- */
-function vipState(conflicts, provisionalHolder) {
-  if (conflicts.length > 0) {
-    return { tone: 'bad', text: 'conflict' };
-  }
-  return provisionalHolder ? { tone: 'warn', text: `provisional (${provisionalHolder})` } : { tone: 'bad', text: 'unanswered' };
 }
 
 /**
@@ -159,9 +145,9 @@ function clusterEntries(status, ofNodes) {
   const { warnings, redundancy, nodes } = status;
   const risks = nodes.length > 2 ? (redundancy?.risks ?? []) : [];
   const lost = ofNodes.find(({ state }) => state.tone === 'bad');
-  if (risks.length > 0) lost?.effects?.push([`the cluster would not survive the loss of ${risks.map(({ node }) => node).join(' or ')}`]);
+  if (risks.length > 0) lost?.effects?.push([`the cluster ${status.redundancyText.text}`]);
   const failover = [...warnings, ...(lost ? [] : risks.map(({ node, reason }) => `without ${node}, ${reason}`))];
-  return Object.entries({ warning: clusterConditions(status), 'no failover': failover })
+  return Object.entries({ warning: status.problems, 'no failover': failover })
     .filter(([, reasons]) => reasons.length > 0)
     .map(([text, reasons]) => ({ key: text, state: { tone: 'warn', text }, subject: ['cluster'], reasons }));
 }

@@ -18,6 +18,7 @@ import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.feature.Feature;
+import io.quorumlb.node.api.SecuredNode;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.BackupRequest;
 import io.quorumlb.proto.v1.BackupResponse;
@@ -25,6 +26,7 @@ import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.proto.v1.CreateWebhookRequest;
 import io.quorumlb.proto.v1.DryRunRequest;
 import io.quorumlb.proto.v1.RecordBackupRequest;
+import io.quorumlb.proto.v1.ServeAloneRequest;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -113,6 +115,19 @@ class DeployerTest {
             assertEquals(before.getRevision(), after.getRevision());
             assertTrue(after.getLastBackupMillis() >= before.getClockMillis() && after.getLastBackupMillis() > 0);
             assertEquals(after, SnapshotCodec.toWire(SnapshotCodec.fromWire(after)));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void dryRunOfServeAlonePredictsTheDenial(@TempDir Path directory) throws IOException, GeneralSecurityException {
+        try (var roles = new NodeWithRoles(directory, SecuredNode::withoutLeader)) {
+            var write = ServeAloneRequest.newBuilder().setNode("n1").build();
+            var dryRun = write.toBuilder().setDryRun(true).build();
+
+            assertTrue(roles.as("deployer").serveAlone(dryRun).getWarnings(0).startsWith("permission-denied:"));
+            failed(Code.PERMISSION_DENIED, () -> roles.as("deployer").serveAlone(write));
+            assertEquals(List.of(), roles.as("admin").serveAlone(dryRun).getWarningsList());
         }
     }
 }

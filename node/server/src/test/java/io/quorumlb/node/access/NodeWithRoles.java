@@ -58,6 +58,15 @@ final class NodeWithRoles implements AutoCloseable {
 
     /** Starts the node from one of the {@link TestStates}. */
     NodeWithRoles(Path directory, ClusterState initial) throws IOException, GeneralSecurityException {
+        this(directory, settings -> new SecuredNode(settings, initial));
+    }
+
+    /** Starts a node with the given access settings. */
+    interface Starter {
+        SecuredNode start(AccessSettings settings) throws IOException;
+    }
+
+    NodeWithRoles(Path directory, Starter starter) throws IOException, GeneralSecurityException {
         this.directory = directory;
         ca = new TestCa(Files.createDirectory(directory.resolve("ca")), "ca")
                 .issue("one", "CN=n1")
@@ -70,13 +79,11 @@ final class NodeWithRoles implements AutoCloseable {
         Files.writeString(
                 directory.resolve("tokens"),
                 "dashboard viewer %s\ntina tenant %s team=a\n".formatted(sha256(TOKEN), sha256(TENANT_TOKEN)));
-        node = new SecuredNode(
-                new AccessSettings.Secured(
-                        directory.resolve("node.crt"),
-                        directory.resolve("node.key"),
-                        ca.certificate("ca"),
-                        Optional.of(directory.resolve("tokens"))),
-                initial);
+        node = starter.start(new AccessSettings.Secured(
+                directory.resolve("node.crt"),
+                directory.resolve("node.key"),
+                ca.certificate("ca"),
+                Optional.of(directory.resolve("tokens"))));
         client = HttpClient.newBuilder().sslContext(trusting()).build();
     }
 

@@ -10,6 +10,7 @@ import io.quorumlb.proto.v1.LaggingPool;
 import io.quorumlb.proto.v1.NodeStatus;
 import io.quorumlb.proto.v1.PoolReport;
 import io.quorumlb.proto.v1.PoolStatus;
+import io.quorumlb.proto.v1.StatusText;
 import io.quorumlb.proto.v1.TakeoverReport;
 import io.quorumlb.proto.v1.Vip;
 import io.quorumlb.proto.v1.VipState;
@@ -77,5 +78,45 @@ class BriefStatusTest {
                 brief.getNodes(1).getOwnedVipsList());
         assertEquals(990, brief.getNodes(1).getOwnedVipCount());
         assertFalse(brief.getNodes(1).hasReport());
+    }
+
+    private static String display(StatusText state) {
+        return state.getText() + " " + state.getSeverity().name().replace("STATUS_SEVERITY_", "");
+    }
+
+    @Test
+    void decidesTheStatesAndProblemsOfNodesAndVips() {
+        var full = full().toBuilder();
+        full.getNodesBuilder(0).setReachable(true).getReportBuilder().setAnnounced(true);
+        full.addNodesBuilder().setNode("n3").setHeard(true).setAgeMillis(180_000);
+        full.addNodesBuilder().setNode("n4").getMaintenanceBuilder().setReason("disk");
+        var fresh = full.addNodesBuilder().setNode("n5").setReachable(true).getReportBuilder();
+        fresh.getRoutesBuilder().setWithoutBgp(true);
+        fresh.getDatapathBuilder().setConnected(true);
+        full.getVipsBuilder(0).setProvisionalHolder("n1");
+
+        GetClusterStatusResponse brief = BriefStatus.of(full.build(), "p2");
+
+        assertEquals(
+                List.of(
+                        "forwarding WARNING",
+                        "unreachable ERROR",
+                        "unreachable ERROR",
+                        "maintenance WARNING",
+                        "idle NEUTRAL"),
+                brief.getNodesList().stream()
+                        .map(node -> display(node.getState()))
+                        .toList());
+        assertEquals(
+                "[pool p2: has generation 1, not 2, pools p901, p902, p903: installing]",
+                brief.getNodes(0).getProblemsList().subList(1, 3).toString());
+        assertEquals(List.of("no report for 3 min"), brief.getNodes(2).getProblemsList());
+        assertEquals(List.of(), brief.getNodes(4).getProblemsList());
+        assertEquals("has generation 1, not 2", brief.getNodes(0).getPoolVerification());
+        assertEquals(
+                List.of("unanswered ERROR", "provisional (n1) WARNING"),
+                brief.getVipsList().stream()
+                        .map(vip -> display(vip.getDisplay()))
+                        .toList());
     }
 }

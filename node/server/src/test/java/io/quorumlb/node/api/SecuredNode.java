@@ -8,16 +8,20 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.MetadataUtils;
+import io.quorumlb.consensus.log.Leadership;
+import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.access.ClientAccess;
 import io.quorumlb.node.api.write.LinkProbe;
 import io.quorumlb.node.connection.TestChannels;
+import io.quorumlb.node.core.ClusterFixture;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.http.AuthenticatedMetrics;
@@ -43,12 +47,14 @@ import io.quorumlb.proto.v1.NodeCounters;
 import io.quorumlb.proto.v1.NodeProbes;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.ProbeAddressesResponse;
+import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -75,6 +81,15 @@ public final class SecuredNode implements AutoCloseable {
     /** Leads alone, from one of the {@link TestStates}. */
     public SecuredNode(AccessSettings settings, ClusterState initial) throws IOException {
         this(settings, StandaloneNode.leading(initial), (_, _) -> {});
+    }
+
+    /** Returns one of three nodes, which has a pool and no leader. */
+    public static SecuredNode withoutLeader(AccessSettings settings) throws IOException {
+        var inner = StandaloneNode.ofThree(new Leadership.Searching(1), new TreeMap<>());
+        var _ = inner.commit(
+                new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)));
+        Await.until("the pool is applied", () -> inner.watch.current().cluster().revision() == 1);
+        return new SecuredNode(settings, inner, (_, _) -> {});
     }
 
     /** Takes what peers say. */

@@ -9,11 +9,12 @@ import io.quorumlb.proto.v1.PoolReport;
 import io.quorumlb.proto.v1.PoolStatus;
 import io.quorumlb.proto.v1.VerifiedRevision;
 import io.quorumlb.proto.v1.Vip;
-import io.quorumlb.proto.v1.VipState;
+import io.quorumlb.service.NodeDisplays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -34,7 +35,15 @@ public final class BriefStatus {
         var brief =
                 full.toBuilder().clearPools().clearVips().clearTimedMembers().setPoolCount(pools.size());
         Set<Integer> named = new HashSet<>();
+        var problems = new NodeProblems(full);
+        Optional<PoolStatus> requested = full.getPoolsList().stream()
+                .filter(status -> status.getName().equals(pool))
+                .findFirst();
+        brief.addAllProblems(problems.conditions("")).setRedundancyText(NodeDisplays.state(full.getRedundancy()));
         for (NodeStatus.Builder node : brief.getNodesBuilderList()) {
+            node.addAllProblems(problems.of(node.build())).setState(NodeDisplays.state(node.build()));
+            requested.ifPresent(
+                    status -> node.setPoolVerification(NodeProblems.verification(node.getReport(), status)));
             List<String> owned = full.getVipsList().stream()
                     .filter(vip -> vip.getOwner().equals(node.getNode()))
                     .map(Vip::getAddress)
@@ -51,15 +60,12 @@ public final class BriefStatus {
                         named.contains(status.getId()) || status.getName().equals(pool))
                 .forEach(brief::addPools);
         full.getVipsList().stream()
-                .filter(vip -> hasProblem(vip) || !vip.getProvisionalHolder().isEmpty())
-                .sorted(Comparator.comparing(vip -> !hasProblem(vip)))
+                .filter(vip -> NodeDisplays.hasProblem(vip)
+                        || !vip.getProvisionalHolder().isEmpty())
+                .sorted(Comparator.comparing(vip -> !NodeDisplays.hasProblem(vip)))
                 .limit(LISTED_MAX)
-                .forEach(brief::addVips);
+                .forEach(vip -> brief.addVips(vip.toBuilder().setDisplay(NodeDisplays.state(vip))));
         return brief.build();
-    }
-
-    private static boolean hasProblem(Vip vip) {
-        return vip.getState() == VipState.VIP_STATE_UNANSWERED || vip.getConflictsCount() > 0;
     }
 
     private static void abridge(NodeStatus.Builder node, Map<Integer, PoolStatus> pools, String requested) {
