@@ -158,7 +158,7 @@ public enum Feature {
     DEPLOYER_ROLE(7),
     /** The state has the time of the last backup. */
     BACKUP_RECORDS(7),
-    /** A service's port pools and the port of its TCP check do not depend on the members' stored port. */
+    /** A service's port pools and the port of its TCP check depend neither on the members' stored port nor on earlier settings. */
     DECLARED_PORTS(7);
 
     private static final int HIGHEST_LEVEL =

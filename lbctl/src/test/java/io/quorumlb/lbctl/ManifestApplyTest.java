@@ -164,9 +164,8 @@ class ManifestApplyTest {
     @Test
     void checkFollowsTheMemberPort() throws IOException {
         serve("ported", 88, "a=10.60.0.169");
-        assertOutput(
-                "monitor.port",
-                cluster.run("service set ported --member-port 81").endsWith(ExitCode.SUCCESS));
+        cluster.run("service set ported --member-port 81").endsWith(ExitCode.SUCCESS);
+        assertOutput("\"probedAddress\": \"10.60.0.169:81\"", cluster.run("member explain ported/a -o json"));
         cluster.run("service set ported --member-port 0")
                 .endsWith(ExitCode.FAILURE)
                 .prints("no other port than 81");

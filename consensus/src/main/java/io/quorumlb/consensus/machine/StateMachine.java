@@ -153,7 +153,8 @@ public final class StateMachine {
             case Command.AssignVips assign -> OwnershipCommands.assign(state, assign);
             case Command.OnWebhooks(var change) -> WebhookCommands.apply(state, change);
             case Command.SetNodeLinks set -> OwnershipCommands.setLinks(state, set);
-            case Command.CommitGeneration commit -> GenerationCommits.commit(state, commit);
+            case Command.CommitGeneration commit ->
+                Edits.afterGeneration(state, GenerationCommits.commit(state, commit));
             case Command.PromoteMember promote -> Primaries.promote(state, promote);
             case Command.ConfirmLeases confirm -> Primaries.confirmLeases(state, confirm);
             case Command.EndFormerLeases(long revision) -> FormerLeases.end(state, revision);

@@ -5,11 +5,14 @@ import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Discovery;
 import io.quorumlb.consensus.model.Member;
+import io.quorumlb.consensus.model.Model;
+import io.quorumlb.consensus.model.ServicePorts;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolSettings;
 import io.quorumlb.consensus.pool.ReportedWeights;
+import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.maglev.TableMember;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,13 +57,26 @@ final class GenerationReasons {
         current.stream()
                 .flatMap(generation -> generation.members().stream())
                 .filter(before -> next.stream().noneMatch(member -> member.id() == before.id()))
-                .forEach(before -> changes.add(before.key() + " removed"));
+                .forEach(before ->
+                        changes.add(address(state, current.orElseThrow().poolId(), before.key()) + " removed"));
         changes.addAll(decision.reasons());
         if (changes.isEmpty()
                 && current.filter(last -> !last.load().equals(LoadWeights.NONE)).isPresent()) {
             return "balancing by connection counts changed";
         }
         return changes.isEmpty() ? "pool changed" : NameLists.join(changes);
+    }
+
+    /** Omits a port that a service's member has only as its key: no listener leads to it. */
+    private static String address(ClusterState state, int poolId, MemberKey key) {
+        Model model = state.model();
+        boolean onlyKey = model.configuredPool(poolId)
+                .filter(pool ->
+                        pool.service().isPresent() && !model.listenersOf(poolId).isEmpty())
+                .filter(pool -> !new ServicePorts(pool.monitor(), key.port())
+                        .isTarget(key.port(), model.configuredListenersOf(pool)))
+                .isPresent();
+        return onlyKey ? key.address().toString() : key.toString();
     }
 
     private static TableMember scaled(Member member, ReportedWeights reported) {
@@ -117,7 +133,7 @@ final class GenerationReasons {
 
     private static String removalReason(ClusterState state, Member configured, PoolView view) {
         if (configured.replacedAfter() > 0) {
-            return " at " + configured.key()
+            return " at " + address(state, configured.poolId(), configured.key())
                     + (view.verdict(configured.id()) instanceof Verdict.Down
                             ? " down" + votes(view, configured.id())
                             : " replaced");

@@ -78,6 +78,9 @@ public final class MembersView implements View<ListMembersResponse> {
                             .map(MembersView::observation)
                             .collect(Collectors.joining(", "))),
                     MemberPorts.states(status));
+            if (member.getAdmin() == AdminState.ADMIN_STATE_RETIRED) {
+                table.table().note(deletion(status, response), Cell.Tone.WARNING);
+            }
             noteProblems(status, table.table());
         });
         if (members.stream().allMatch(status -> status.getPortsCount() == 0 && status.getOtherPortsCount() == 0)) {
@@ -147,16 +150,19 @@ public final class MembersView implements View<ListMembersResponse> {
     }
 
     /** Describes the traffic that a deleted member still has. */
-    public static String deletion(MemberStatus status) {
-        return path(status.getMember()) + ": " + MemberState.deletion(status);
+    public static String deletion(MemberStatus status, ListMembersResponse all) {
+        return path(status.getMember()) + ": "
+                + MemberState.deletion(
+                        status,
+                        all.getMembersList().stream()
+                                .map(MemberStatus::getMember)
+                                .filter(member -> member.getPool()
+                                        .equals(status.getMember().getPool())));
     }
 
     /** Notes why a member is held down, and the observations that are not up. */
     private static void noteProblems(MemberStatus status, Table table) {
         String name = path(status.getMember());
-        if (status.getMember().getAdmin() == AdminState.ADMIN_STATE_RETIRED) {
-            table.note(deletion(status), Cell.Tone.WARNING);
-        }
         if (!status.getHeldDown().isEmpty()) {
             table.note("%s: held down: %s".formatted(name, status.getHeldDown()), Cell.Tone.WARNING);
         }

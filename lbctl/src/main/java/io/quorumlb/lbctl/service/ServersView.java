@@ -70,7 +70,7 @@ final class ServersView {
                     notes.add("%s on port %s: %s".formatted(member.getName(), String.join(",", some), text)));
             TimersText.describe(server.getTimers()).forEach(text -> notes.add(member.getName() + ": " + text));
         }
-        servers.getDeletedMembersList().forEach(deleted -> notes.add(MembersView.deletion(deleted)));
+        servers.getDeletedMembersList().forEach(deleted -> notes.add(MembersView.deletion(deleted, servers)));
         page.table(table);
         TrafficText.showNotes(servers.getTrafficSource(), page);
         notes.forEach(note -> page.line(new Cell(note, Cell.Tone.WARNING)));

@@ -5,12 +5,31 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds the declarations in which the default port of a check, the service's lowest, is unlikely to be meant. */
-final class CheckedPort {
+public final class CheckedPort {
     private static final int HTTP = 80;
     private static final int HTTPS = 443;
     private static final int DNS = 53;
 
     private CheckedPort() {}
+
+    /** Returns the message with which to reject a declaration that must name the port of its check. */
+    public static Optional<String> ambiguity(PoolPorts declared) {
+        HealthMonitor monitor = declared.pool().getMonitor();
+        if (monitor.getPort() != 0
+                || !declared.isUniform()
+                || declared.hasOneTarget()
+                || declared.key() != declared.shownPort()) {
+            return Optional.empty();
+        }
+        List<ServicePort> ports = PortMap.written(declared.own());
+        return doubt(monitor, ports)
+                .map(better ->
+                        "the check would run on the lowest port, %d, but port %d fits it better; name the members' port to check, such as %d"
+                                .formatted(
+                                        ports.getFirst().first(),
+                                        better.first(),
+                                        better.target() == 0 ? better.first() : better.target()));
+    }
 
     /**
      * Returns a port that fits the check better than the lowest; empty if there is none.

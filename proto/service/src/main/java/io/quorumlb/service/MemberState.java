@@ -1,5 +1,6 @@
 package io.quorumlb.service;
 
+import io.quorumlb.net.HostAndPort;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.Health;
 import io.quorumlb.proto.v1.Member;
@@ -8,6 +9,7 @@ import io.quorumlb.proto.v1.StatusSeverity;
 import io.quorumlb.proto.v1.StatusText;
 import io.quorumlb.proto.v1.Suspicion;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The state of a member in one pool as the web UI and lbctl show it, worst first. Being out on purpose is no fault. */
 public enum MemberState {
@@ -53,11 +55,20 @@ public enum MemberState {
         return status.getOutgoing() && !(member.hasCeiling() && member.getCeiling() == 0);
     }
 
-    /** Describes the traffic that a deleted member still has, and when it may be switched off; empty for other members. */
-    public static String deletion(MemberStatus status) {
+    /**
+     * Describes the traffic that a deleted member still has, and when it may be switched off; empty for other members.
+     *
+     * @param present the members that are not deleted, as far as they are known
+     */
+    public static String deletion(MemberStatus status, Stream<Member> present) {
         Member member = status.getMember();
         if (member.getAdmin() != AdminState.ADMIN_STATE_RETIRED) {
             return "";
+        }
+        String host = HostAndPort.parse(member.getAddress()).host();
+        if (present.anyMatch(
+                other -> HostAndPort.parse(other.getAddress()).host().equals(host))) {
+            return "deleted, but its server is a member again; do not switch it off";
         }
         return awaitsReplacement(status)
                 ? "deleted, but serves until its replacement does; do not switch it off yet"

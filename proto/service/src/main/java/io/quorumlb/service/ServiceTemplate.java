@@ -140,33 +140,16 @@ public record ServiceTemplate(
                         .setPool(listener.getName()));
             }
         }
-        requireCheckedPort(site);
-        return InlineLists.define(ServiceObjects.limitAffinityToUdp(site), listener.getName())
-                .build();
-    }
-
-    private void requireCheckedPort(Site.Builder site) {
-        HealthMonitor monitor = site.getPools(0).getMonitor();
-        var expanded = PoolPorts.of(
-                site.getPools(0),
+        var declared = PoolPorts.of(
+                expanded,
                 site.getListenersList(),
                 List.of(),
                 site.getMembersList().stream().map(PoolPorts::port));
-        if (monitor.getPort() != 0
-                || !expanded.isUniform()
-                || expanded.hasOneTarget()
-                || expanded.key() != expanded.shownPort()) {
-            return;
-        }
-        CheckedPort.doubt(monitor, ports).ifPresent(better -> {
-            throw new InvalidServiceException(
-                    Part.CHECKED_PORT,
-                    "the check would run on the lowest port, %d, but port %d fits it better; name the members' port to check, such as %d"
-                            .formatted(
-                                    ports.getFirst().first(),
-                                    better.first(),
-                                    better.target() == 0 ? better.first() : better.target()));
+        CheckedPort.ambiguity(declared).ifPresent(message -> {
+            throw new InvalidServiceException(Part.CHECKED_PORT, message);
         });
+        return InlineLists.define(ServiceObjects.limitAffinityToUdp(site), listener.getName())
+                .build();
     }
 
     private int memberPort(ServicePort port, boolean untranslated) {

@@ -6,6 +6,10 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
+import io.quorumlb.consensus.machine.StateMachine;
+import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.lbctl.InProcessLbctl;
 import io.quorumlb.lbctl.run.Console;
 import io.quorumlb.net.Ipv4Address;
@@ -80,13 +84,21 @@ final class ApiBridge implements AutoCloseable {
                 new ApiEndpoint(cluster.world, cluster.leader()).call(method, request, state, List.of());
         if (result instanceof ApiEndpoint.Proposed(var write)) {
             var endpoint = new ApiEndpoint(cluster.world, cluster.leader());
-            result = endpoint.call(method, request, state, List.of(cluster.propose(write.command())));
+            result = endpoint.call(method, request, state, List.of(propose(write)));
         }
         return switch (result) {
             case ApiEndpoint.Responded(Message response) -> response;
             case ApiEndpoint.Rejected(Status status) -> throw status.asRuntimeException();
             default -> throw Status.INTERNAL.withDescription(result.toString()).asRuntimeException();
         };
+    }
+
+    /** The simulation's clients own the request cache, so only the precondition of the write's origin applies. */
+    private Outcome propose(Command.Requested write) {
+        ClusterState latest = cluster.latest();
+        return write.origin().expectedRevision().orElse(latest.revision()) == latest.revision()
+                ? cluster.propose(write.command())
+                : StateMachine.apply(latest, write).outcome();
     }
 
     /** Runs lbctl with the words of a line. */

@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +82,20 @@ class PipelinePageTest {
         }
         assertEquals(List.of(), failures);
         assertTrue(!page.hasNext() && cluster.latest().lastBackupMillis() > 0);
+
+        // The age of the backup is unknown after a restart, and then that of the same backup.
+        OptionalLong recorded = OptionalLong.of(cluster.latest().lastBackupMillis());
+        cluster.world.nodes().forEach(SimNode::stop);
+        cluster.world.nodes().forEach(SimNode::start);
+        assertEquals(Set.of(OptionalLong.empty()), reportedBackups());
+        cluster.run(10);
+        assertEquals(Set.of(recorded), reportedBackups());
+    }
+
+    private Set<OptionalLong> reportedBackups() {
+        return cluster.world.nodes().stream()
+                .map(node -> node.state().log().lastBackupMillis())
+                .collect(Collectors.toSet());
     }
 
     private void commit(String manifest) throws IOException {

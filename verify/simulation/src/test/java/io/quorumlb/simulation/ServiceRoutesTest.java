@@ -6,15 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.state.ClusterChange;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.ServicePorts;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.node.state.ChangeJournal;
+import io.quorumlb.proto.v1.GetPoolSlotsRequest;
+import io.quorumlb.proto.v1.GetPoolSlotsResponse;
 import io.quorumlb.proto.v1.GetServiceRequest;
 import io.quorumlb.proto.v1.GetServiceResponse;
+import io.quorumlb.proto.v1.ListMembersRequest;
+import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.Member;
+import io.quorumlb.proto.v1.MemberShare;
 import io.quorumlb.proto.v1.ServiceConfig;
 import io.quorumlb.proto.v1.UpdateServiceRequest;
 import io.quorumlb.proto.v1.UpdateServiceResponse;
@@ -24,6 +31,7 @@ import io.quorumlb.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -37,11 +45,13 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -77,6 +87,11 @@ class ServiceRoutesTest {
     private boolean denies;
     private int opened;
 
+    /** The members' ports according to the watch events so far. */
+    private final ChangeJournal journal = new ChangeJournal();
+
+    private final SortedMap<String, Integer> watched = new TreeMap<>();
+
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it
     private Path directory;
@@ -94,7 +109,7 @@ class ServiceRoutesTest {
     }
 
     @SeededTest(30)
-    void everyRouteKeepsTargetsChecksExportsAndWarningsTrue(long seed) throws IOException {
+    void everyRouteKeepsTargetsChecksExportsAndWarningsTrue(long seed) throws IOException, InterruptedException {
         var dice = new SeededRandom(seed);
         http = dice.percent(60);
         httpTarget = dice.pick(List.of(80, 10_080));
@@ -118,6 +133,7 @@ class ServiceRoutesTest {
                 cluster.run(1);
             }
             requireChecks();
+            requireShownPort();
             requireSameAsNew();
             requireSecondVip(dice.pick(List.copyOf(targets.keySet())));
             requireExport(
@@ -160,6 +176,111 @@ class ServiceRoutesTest {
 
         assertEquals(64, output.status());
         assertTrue(output.err().contains("monitor.port") && output.err().contains("such as 8080"), output::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "service set shop --monitor http",
+                "pool set shop --monitor http",
+                "monitor set shop --monitor http"
+            })
+    void commandThatWouldPutAnHttpCheckOnTheMailPortIsRejected(String command) throws IOException {
+        targets.put(25, 25);
+        applyFile();
+
+        ApiBridge.Output output = api.lbctl(command);
+
+        assertEquals(1, output.status(), output::toString);
+        assertTrue(output.err().contains("such as 80 with --probe-port"), output::toString);
+        succeed(command + " --probe-port 80");
+    }
+
+    @Test
+    void httpCheckStaysOnThePortOfADeletedListenerWhichNoMemberShows() throws IOException, InterruptedException {
+        http = true;
+        httpTarget = 10_080;
+        targets.putAll(Map.of(80, 10_080, 443, 10_443));
+        applyFile();
+        cluster.run(4);
+
+        succeed("listener delete shop");
+        targets.remove(80);
+        cluster.run(5);
+
+        requireChecks();
+        requireShownPort();
+        requireSameAsNew();
+        hosts.add(4);
+        applyFile();
+        String created = api.lbctl("diff --revision " + (cluster.latest().revision() - 1))
+                .out();
+        assertTrue(created.contains(address(4) + ":10443"), created);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--balance least-connections, --balance hash", "--no-check-ports, --check-ports"})
+    void portsAreCheckedSeparatelyAgainWithoutLosingAClient(String together, String separately) throws IOException {
+        applyFile();
+        succeed("service set shop " + together);
+        targets.put(443, 443);
+        succeed("service set shop --vip " + vipText(_ -> true));
+        cluster.run(5);
+
+        succeed("service set shop " + separately);
+        long revision = get().getServiceRevision();
+        for (int second = 0; second < 3; second++) {
+            requireTargets();
+        }
+        assertFalse(loseConnections());
+        assertEquals(revision, get().getServiceRevision());
+        requireSameAsNew();
+
+        closedPorts.addAll(List.of(List.of(1, 80), List.of(2, 443)));
+        cluster.run(8);
+        assertEquals(Set.of(2, 3), reached(80));
+        assertEquals(Set.of(1, 3), reached(443));
+    }
+
+    @Test
+    void overrideOfASwitchToNewServersWaitsUntilOneIsHealthy() throws IOException {
+        applyFile();
+        cluster.run(4);
+        closedPorts.add(List.of(4, 80));
+        String members = hosts.stream()
+                .map(host -> "{name: h%d, address: '%s', weight: 0}, ".formatted(host, address(host)))
+                .collect(Collectors.joining());
+        Path green =
+                write(file().replaceFirst("members: \\[[^]]*]", "members: [%sh4=%s]".formatted(members, address(4))));
+
+        succeed("apply --override-guard --wait committed -f " + green);
+        assertEquals(hosts, reached(80));
+        cluster.run(5);
+        assertEquals(hosts, reached(80));
+        ApiBridge.Output held = api.lbctl("apply --override-guard -f " + green);
+        assertTrue(held.status() == 1 && held.err().contains("they are down"), held::toString);
+
+        closedPorts.clear();
+        cluster.run(5);
+        assertEquals(Set.of(4), reached(80));
+    }
+
+    @Test
+    void deletedServerIsListedOnceAndMustStayOnIfItIsAMemberAgain() throws IOException {
+        targets.put(443, 443);
+        applyFile();
+        cluster.run(4);
+        requireTargets();
+
+        succeed("member delete shop/h3");
+        cluster.run(2);
+        String deleted = succeed("member list shop").out();
+        assertTrue(deleted.contains("switch it off after") && !deleted.contains("shop.443"), deleted);
+
+        applyFile();
+        cluster.run(4);
+        String again = succeed("member list shop").out();
+        assertTrue(again.contains("member again") && !again.contains("switch it off after"), again);
     }
 
     @Test
@@ -297,7 +418,7 @@ class ServiceRoutesTest {
                 .filter(host -> !hosts.contains(host))
                 .max()
                 .orElse(0);
-        switch (dice.below(10)) {
+        switch (dice.below(11)) {
             case 0 -> {
                 if (targets.size() > 1 && targets.remove(port) != null) {
                     return succeed("listener delete " + listener(port)).err();
@@ -336,6 +457,11 @@ class ServiceRoutesTest {
                         + " --wait committed");
                 return succeed("listener set %s --deny-list bad".formatted(listener(targets.firstKey())))
                         .err();
+            }
+            case 10 -> {
+                String warnings = succeed("service set shop --no-check-ports").err();
+                cluster.run(3);
+                return warnings + succeed("service set shop --check-ports").err();
             }
             default -> {}
         }
@@ -524,6 +650,33 @@ class ServiceRoutesTest {
         assertEquals(expected, probed, history::toString);
     }
 
+    /** Every view gives the members the target of the lowest port. */
+    private void requireShownPort() throws InterruptedException {
+        int shown = targets.firstEntry().getValue();
+        long index = journal.index();
+        journal.advanced(index + 1, cluster.latest());
+        journal.after(index, Duration.ZERO).entries().stream()
+                .flatMap(entry -> entry.changes().stream())
+                .forEach(change -> {
+                    if (change instanceof ClusterChange.MemberChanged event
+                            && event.pool().equals(NAME)) {
+                        watched.put(event.member().name(), event.member().key().port());
+                    }
+                });
+        assertEquals(Set.of(shown), Set.copyOf(watched.values()), history::toString);
+        var slots = (GetPoolSlotsResponse)
+                api.call(GetPoolSlotsRequest.newBuilder().setPool(NAME).build());
+        var members = (ListMembersResponse)
+                api.call(ListMembersRequest.newBuilder().setPool(NAME).build());
+        Stream.concat(
+                        slots.getMembersList().stream()
+                                .filter(share -> !share.getRetired())
+                                .map(MemberShare::getAddress),
+                        members.getMembersList().stream()
+                                .map(status -> status.getMember().getAddress()))
+                .forEach(address -> assertTrue(address.endsWith(":" + shown), () -> address + " after " + history));
+    }
+
     /** Whatever the edits were, the final file must change nothing, and give a new service the same export and addresses. */
     private void requireSameAsNew() throws IOException {
         succeed("diff --exact -f " + write(file()));
@@ -575,7 +728,8 @@ class ServiceRoutesTest {
         ServicePorts ports = service.ports(model());
         return List.of(
                 service.listeners().stream()
-                        .map(listener -> listener.traffic().ports() + ":" + ports.target(listener))
+                        .map(listener -> listener.traffic().ports() + ":" + ports.target(listener) + " checked with "
+                                + ports.tcpTargets(model().listenersOf(listener.poolId())))
                         .toList(),
                 http ? ports.checked() : ports.isTarget(ports.checked(), service.listeners()),
                 model().presentMembersOf(service.pool().id()).stream()

@@ -41,6 +41,15 @@ public final class Edits {
         };
     }
 
+    /** Adds the changes of the configuration that follow from a committed generation. */
+    public static ApplyResult afterGeneration(ClusterState before, ApplyResult committed) {
+        if (!(committed.outcome() instanceof Done(int pool, long _))) {
+            return committed;
+        }
+        ClusterState next = PortPools.moveWaiting(committed.state(), pool, before.revision());
+        return new ApplyResult(next, new Done(pool, next.revision()));
+    }
+
     static ApplyResult apply(ClusterState state, Command.Batch batch) {
         return apply(state, batch, RUN_TO_COMPLETION);
     }

@@ -11,6 +11,7 @@ import io.quorumlb.consensus.model.ServicePorts;
 import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.HashFields;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.Protocol;
 import java.util.Comparator;
 import java.util.List;
@@ -22,9 +23,9 @@ import java.util.TreeSet;
 /**
  * Decides which pool serves each listener of a service, and what each of these pools checks.
  *
- * <p>A listener keeps its pool for as long as it keeps its port, because a move would start a handover. A new TCP port
- * gets a <em>port pool</em> of its own, so that a server's failure on one port does not take it out of the others. The
- * ports share the source pool instead if its settings need one decision for all of them.
+ * <p>Each TCP target gets a <em>port pool</em> of its own, so that a server's failure on one port does not take it out of
+ * the others. The ports share the source pool instead if its settings need one decision for all of them. Without source
+ * NAT a listener keeps its pool for as long as it keeps its port, because a move could end its connections.
  */
 final class PortLayout {
     /** Every port pool has a copy of each member and a slot table. Further ports share the source pool. */
@@ -83,6 +84,16 @@ final class PortLayout {
     /** Returns the members' port to which a listener leads; empty for a range. */
     OptionalInt target(Listener listener) {
         return ports.target(listener);
+    }
+
+    /** Returns true if a listener should leave its pool, which checks another target for the listeners that stay. */
+    boolean leaves(Listener listener, List<Listener> staying) {
+        SortedSet<Integer> checked = ports.tcpTargets(staying);
+        return declared
+                && !shared
+                && source.forwarding() == Forwarding.SOURCE_NAT
+                && !checked.isEmpty()
+                && target(listener).stream().anyMatch(target -> targets.contains(target) && !checked.contains(target));
     }
 
     static boolean isTcp(Listener listener) {

@@ -4,9 +4,11 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.ObjectRef;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.command.Outcome.Rejected;
+import io.quorumlb.consensus.machine.edit.ConfigValidator.ValidationError;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.IdFilter;
+import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -49,6 +51,9 @@ final class PortPools {
     private final List<Pool> portPools;
 
     private final SortedMap<Integer, List<Listener>> served = new TreeMap<>();
+
+    /** By pool ID, the listener that stays in another pool until this one's members have passed their checks. */
+    private final SortedMap<Integer, Listener> awaited = new TreeMap<>();
 
     /** The capacity that the configured pools leave. Port pools take only this, so they never cause a rejection. */
     private static final class Room {
@@ -101,17 +106,17 @@ final class PortPools {
                                 .formatted(port.name(), port.configuredName(), port.configuredName())));
     }
 
-    /** Moves a plain TCP check off the port of a deleted listener. A manifest or an undo names the check itself. */
+    /**
+     * Moves a plain TCP check off the port of a deleted listener. Any other check stays, and names its port. A manifest or
+     * an undo names the check itself.
+     */
     static void moveCheck(ConfigTransaction transaction, String deleted) {
         Model model = transaction.before().model();
         Optional<Service> found = model.listener(deleted)
                 .map(model.services()::nameOf)
                 .flatMap(model.services()::find)
-                .filter(service -> service.ownsPool()
-                        && service.pool()
-                                .service()
-                                .filter(ServiceParts::checkPorts)
-                                .isPresent());
+                .filter(service ->
+                        service.ownsPool() && service.pool().service().isPresent());
         if (!transaction.before().supports(Feature.INTERNAL_PORT_POOLS) || found.isEmpty()) {
             return;
         }
@@ -121,9 +126,11 @@ final class PortPools {
                 .filter(listener -> !listener.name().equals(deleted))
                 .toList();
         SortedSet<Integer> targets = ports.tcpTargets(remaining);
+        if (!ports.isTarget(ports.checked(), found.get().listeners()) || ports.isTarget(ports.checked(), remaining)) {
+            return;
+        }
         if (pool.monitor().check() instanceof MonitorCheck.Tcp
-                && ports.isTarget(ports.checked(), found.get().listeners())
-                && !ports.isTarget(ports.checked(), remaining)
+                && pool.service().filter(ServiceParts::checkPorts).isPresent()
                 && !targets.isEmpty()) {
             int port = targets.contains(ports.common()) ? ports.common() : targets.first();
             PoolEdits.store(
@@ -131,7 +138,49 @@ final class PortPools {
                     pool,
                     pool.withMonitor(pool.monitor()
                             .withPort(port == ports.common() ? OptionalInt.empty() : OptionalInt.of(port))));
+        } else if (transaction.before().supports(Feature.DECLARED_PORTS)
+                && ports.hasCheckedPort()
+                && ports.checked() != ServicePorts.OWN_PORT
+                && !remaining.isEmpty()) {
+            // The check reaches the same port as before, so it needs no trial.
+            transaction.put(pool.withMonitor(pool.monitor().withPort(OptionalInt.of(ports.checked()))));
         }
+    }
+
+    /**
+     * Moves the listeners that have waited for a port pool's first checks, after that pool or its source has got a
+     * generation. No user has changed them, so the objects keep their revisions.
+     *
+     * @param revision the revision before the generation, which may have created the next one already
+     */
+    static ClusterState moveWaiting(ClusterState state, int poolId, long revision) {
+        Model model = state.model();
+        Pool source = model.configuredPool(poolId).orElseThrow();
+        if (!state.supports(Feature.DECLARED_PORTS)
+                || model.portPoolsOf(source.name()).stream()
+                        .allMatch(pool -> !model.listenersOf(pool.id()).isEmpty())) {
+            return state;
+        }
+        var transaction = new ConfigTransaction(state.with().revision(revision).build(), Edits.RUN_TO_COMPLETION);
+        transaction.setSubject(ObjectRef.pool(source.name()));
+        new PortPools(transaction, model, source, new Room(state, model)).update();
+        ClusterState moved =
+                Edits.commit(transaction, poolId, ValidationError::rejection).state();
+        Model next = moved.model();
+        if (next.listeners().changedSince(model.listeners()).isEmpty()) {
+            return state;
+        }
+        IdMap<Listener> listeners = next.listeners();
+        for (Listener old : model.configuredListenersOf(source)) {
+            listeners = listeners.with(
+                    old.id(), listeners.find(old.id()).orElseThrow().withMeta(old.meta()));
+        }
+        IdMap<Pool> pools = next.pools()
+                .with(source.id(), next.pools().find(source.id()).orElseThrow().withMeta(source.meta()));
+        return moved.with()
+                .model(next.next(next.segments(), pools, next.members(), listeners, next.loadBalancers()))
+                .removals(state.removals())
+                .build();
     }
 
     /** Brings the records, port pools and listeners of the changed services up to date. */
@@ -204,20 +253,36 @@ final class PortPools {
                 .forEach(listener -> move(listener, source.id()));
         // The listeners that stay come first, so that new ones can join their pools.
         List<Listener> added = new ArrayList<>();
+        List<Listener> crowded = new ArrayList<>();
         for (Listener listener : own) {
             OptionalInt kept = layout.isShared() ? OptionalInt.of(source.id()) : presentPool(listener);
-            kept.ifPresentOrElse(pool -> place(listener, pool), () -> added.add(listener));
+            if (kept.isEmpty()) {
+                added.add(listener);
+            } else if (layout.leaves(listener, served.getOrDefault(kept.getAsInt(), List.of()))) {
+                crowded.add(listener);
+            } else {
+                place(listener, kept.getAsInt());
+            }
         }
-        added.forEach(listener -> place(listener, poolFor(listener, layout)));
+        crowded.forEach(listener -> separate(listener, layout));
+        // A listener that has clients cannot wait for the first checks of a new pool.
+        added.forEach(listener -> place(
+                listener,
+                existingPool(listener, layout)
+                        .or(() -> previous(listener).isPresent() ? Optional.empty() : newPool(listener, layout))
+                        .orElse(source.id())));
 
         transaction.put(layout.source(servedBy(source), own));
         for (Pool pool : portPools) {
-            if (servedBy(pool).isEmpty() && (source.singlePrimary() || !hasConnections(pool))) {
+            Listener waiting = awaited.get(pool.id());
+            if (servedBy(pool).isEmpty() && waiting == null && (source.singlePrimary() || !hasConnections(pool))) {
                 transaction.remove(pool);
             } else {
                 // A pool that only keeps connections must not go on probing a port that the service has left.
                 List<Listener> checked = servedBy(pool).isEmpty() && before.supports(Feature.INTERNAL_PORT_POOLS)
-                        ? own.stream().limit(1).toList()
+                        ? Stream.concat(Stream.ofNullable(waiting), own.stream())
+                                .limit(1)
+                                .toList()
                         : servedBy(pool);
                 PoolEdits.store(transaction, pool, layout.portPool(pool, checked, own));
                 followUpgrade(pool);
@@ -248,39 +313,61 @@ final class PortPools {
                 .findFirst();
     }
 
+    /** Gives a listener the pool of its target, once that serves with as many members as its present pool. */
+    private void separate(Listener listener, PortLayout layout) {
+        int present = presentPool(listener).orElseThrow();
+        int own = existingPool(listener, layout)
+                .or(() -> newPool(listener, layout))
+                .orElse(present);
+        if (serving(own) >= Math.max(1, serving(present))) {
+            place(listener, own);
+        } else {
+            awaited.putIfAbsent(own, listener);
+            place(listener, present);
+        }
+    }
+
+    private int serving(int pool) {
+        return before.generation(pool).map(last -> last.eligible().size()).orElse(0);
+    }
+
     /** Two {@code nat} pools cannot reach the same port of a server, and one check of a port is enough. */
-    private int poolFor(Listener listener, PortLayout layout) {
+    private Optional<Integer> existingPool(Listener listener, PortLayout layout) {
         OptionalInt target = layout.target(listener);
         for (var pool : served.entrySet()) {
             if (target.isPresent()
                     && pool.getValue().stream().map(layout::target).anyMatch(target::equals)) {
-                return pool.getKey();
+                return Optional.of(pool.getKey());
             }
         }
         for (Pool pool : portPools) {
             if (target.equals(OptionalInt.of(pool.follow().orElseThrow().port()))) {
-                return pool.id();
+                return Optional.of(pool.id());
             }
         }
+        return Optional.empty();
+    }
+
+    /** Creates a port pool for the listener; returns empty if it needs none, or there is no room. */
+    private Optional<Integer> newPool(Listener listener, PortLayout layout) {
         String name = source.name()
                 + ServiceNames.PORT_SEPARATOR
                 + listener.traffic().ports().first();
-        // A listener that has clients cannot wait for the first checks of a new pool.
-        if (previous(listener).isPresent()
-                || !layout.deservesPool(listener, servedBy(source), portPools.size())
+        if (!layout.deservesPool(listener, servedBy(source), portPools.size())
                 || name.length() > ObjectName.LENGTH_MAX
                 || transaction.pool(name).isPresent()
                 || transaction.nextId(ObjectKind.POOL).isEmpty()
                 || !room.take(
                         (listener.whenEmpty() instanceof EmptyPolicy.FailOpen ? 2L : 1L) * source.desiredSlots(),
                         edited.presentMembersOf(source.id()).size())) {
-            return source.id();
+            return Optional.empty();
         }
         Pool pool = Pool.withDefaults(0, name, source.desiredAlgorithm(), source.desiredSlots(), source.monitor())
-                .withFollow(Optional.of(new FollowedPool(source.name(), target.orElseThrow())))
+                .withFollow(Optional.of(
+                        new FollowedPool(source.name(), layout.target(listener).orElseThrow())))
                 .withPortPool(true);
         portPools.add(pool.withId(transaction.add(pool)));
-        return portPools.getLast().id();
+        return Optional.of(portPools.getLast().id());
     }
 
     private void place(Listener listener, int pool) {

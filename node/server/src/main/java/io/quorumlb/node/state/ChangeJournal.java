@@ -4,6 +4,7 @@ import io.quorumlb.consensus.machine.state.ClusterChange;
 import io.quorumlb.consensus.machine.state.ClusterChanges;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.WriteRecord;
+import io.quorumlb.node.wire.ShownObjects;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -88,7 +89,7 @@ public final class ChangeJournal {
         lock.lock();
         try {
             if (at == index + 1) {
-                List<ClusterChange> found = ClusterChanges.between(last, state);
+                List<ClusterChange> found = ClusterChanges.between(shown(last, state), shown(state, last));
                 if (!found.isEmpty()) {
                     append(new Entry(at, state.revision(), found, clockMillis.getAsLong(), newWrite(last, state)));
                 }
@@ -105,6 +106,12 @@ public final class ChangeJournal {
         } finally {
             lock.unlock();
         }
+    }
+
+    private static ClusterState shown(ClusterState state, ClusterState other) {
+        return state.revision() == other.revision()
+                ? state
+                : state.withModel(ShownObjects.changedSince(state.model(), other.model()));
     }
 
     private static Optional<WriteRecord> newWrite(ClusterState before, ClusterState after) {

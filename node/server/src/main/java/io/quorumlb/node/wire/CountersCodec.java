@@ -62,11 +62,13 @@ public final class CountersCodec {
         if (filter.getListenersOnly()) {
             return counters.build();
         }
+        var shown = new ShownObjects(model);
         traffic.members().stream()
                 .filter(entry -> matches(filter.getListener(), entry.listener().name()))
                 .filter(entry -> matches(filter.getPool(), poolName(model, entry.member(), filter)))
-                .forEach(entry ->
-                        counters.addMembers(toWire(entry, model).setPool(poolName(model, entry.member(), filter))));
+                .forEach(entry -> counters.addMembers(toWire(entry, model)
+                        .setAddress(shown.address(entry.member()).toString())
+                        .setPool(poolName(model, entry.member(), filter))));
         traffic.drops().forEach(entry -> counters.addDrops(toWire(entry)));
         traffic.leaving().stream()
                 .filter(entry -> matches(filter.getPool(), poolName(model, entry.member(), filter)))
@@ -113,7 +115,6 @@ public final class CountersCodec {
                 .setListener(entry.listener().name())
                 .setMemberId(entry.member().id())
                 .setMember(DepartingMembers.reference(entry.member()))
-                .setAddress(entry.member().key().toString())
                 .setForwarding(WireEnums.FORWARDING.toWire(
                         model.forwardingOf(entry.member().poolId())))
                 .setForwarded(toWire(entry.forwarded()))

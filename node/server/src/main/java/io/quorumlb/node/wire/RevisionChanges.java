@@ -60,9 +60,12 @@ public final class RevisionChanges {
 
     /** Returns the changes, grouped by object kind. */
     public static List<ObjectChange> between(Configuration before, Configuration after, Detail detail) {
-        var changes = new RevisionChanges(before, after, detail);
-        Model old = before.model();
-        Model now = after.model();
+        Model old = ShownObjects.changedSince(before.model(), after.model());
+        Model now = ShownObjects.changedSince(after.model(), before.model());
+        var changes = new RevisionChanges(
+                new Configuration(before.revision(), old, before.timers()),
+                new Configuration(after.revision(), now, after.timers()),
+                detail);
         changes.add(ObjectKind.SEGMENT, old.segments(), now.segments(), (segment, _) -> ModelCodec.toWire(segment));
         changes.add(ObjectKind.POOL, old.pools(), now.pools(), (pool, _) -> ModelCodec.toWire(pool));
         changes.addMembers();

@@ -353,10 +353,12 @@ final class PackageTable {
                 "net");
         shell("node.traffic", "node.core", "consensus.machine", "ovs.connection", "net", "proto.v1")
                 .with(PROTOBUF);
-        shell("node.state", "disk", "node.core", "consensus.machine").with(SLF4J);
+        shell("node.state", "disk", "node.core", "node.wire", "consensus.machine", "consensus.model")
+                .with(SLF4J);
         shell(
                         "node.wire",
                         "node.core",
+                        "consensus.monitor",
                         "consensus.ownership",
                         "consensus.log",
                         "consensus.machine",

@@ -19,7 +19,6 @@ import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.api.error.ApiErrors;
-import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.api.request.LoadBalancerCommands;
@@ -28,6 +27,7 @@ import io.quorumlb.node.api.request.RequestDefaults;
 import io.quorumlb.node.core.query.AddedNetworkCheck;
 import io.quorumlb.node.core.query.VipCheck;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.wire.ShownObjects;
 import io.quorumlb.proto.v1.AdminState;
 import io.quorumlb.proto.v1.ExportRequest;
 import io.quorumlb.proto.v1.ExportResponse;
@@ -228,7 +228,10 @@ public final class ManifestCodec {
     public static ExportResponse export(ClusterState cluster, ExportRequest request) {
         LabelSelector selector = ListQuery.selector(request.getLabelSelector());
         return ExportResponse.newBuilder()
-                .setSite(new ServiceTargets(cluster.model()).show(toWire(select(cluster.model(), selector))))
+                .setSite(toWire(select(
+                        new ShownObjects(cluster.model())
+                                .show(cluster.model().pools().keySet()),
+                        selector)))
                 .setRevision(cluster.revision())
                 .build();
     }

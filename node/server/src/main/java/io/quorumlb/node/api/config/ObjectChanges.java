@@ -7,8 +7,8 @@ import io.quorumlb.consensus.manifest.PlannedChange;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.wire.WireEnums;
-import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.wire.FieldChanges;
+import io.quorumlb.node.wire.ShownObjects;
 import io.quorumlb.proto.v1.ChangeVerb;
 import io.quorumlb.proto.v1.FieldChange;
 import io.quorumlb.proto.v1.ObjectChange;
@@ -24,14 +24,20 @@ final class ObjectChanges {
     private final SortedMap<String, Message> after;
 
     private ObjectChanges(Model before, Model after) {
-        this.before = objects(ManifestCodec.toWire(Manifest.changedSince(after, before)), new ServiceTargets(before));
-        this.after = objects(ManifestCodec.toWire(Manifest.changedSince(before, after)), new ServiceTargets(after));
+        this.before = objects(ManifestCodec.toWire(Manifest.changedSince(after, before)));
+        this.after = objects(ManifestCodec.toWire(Manifest.changedSince(before, after)));
     }
 
     /** Returns the changes in the order of application. */
     static List<ObjectChange> of(ManifestPlan.Changes plan, Model before, Model after) {
-        var changes = new ObjectChanges(before, after);
-        return plan.changes().stream().map(changes::toWire).toList();
+        var shown =
+                new ObjectChanges(ShownObjects.changedSince(before, after), ShownObjects.changedSince(after, before));
+        List<ObjectChange> all = plan.changes().stream().map(shown::toWire).toList();
+        // An object may change only to name a port that the members' stored port has implied so far.
+        List<ObjectChange> visible = all.stream()
+                .filter(change -> change.getVerb() != ChangeVerb.CHANGE_VERB_SET || change.getFieldsCount() > 0)
+                .toList();
+        return visible.isEmpty() ? all : visible;
     }
 
     /** Returns the changes in the order of application, without fields. */
@@ -51,13 +57,13 @@ final class ObjectChanges {
                         });
     }
 
-    private static SortedMap<String, Message> objects(Site site, ServiceTargets targets) {
+    private static SortedMap<String, Message> objects(Site site) {
         SortedMap<String, Message> objects = new TreeMap<>();
         site.getSegmentsList().forEach(object -> objects.put(key(ObjectKind.SEGMENT, object.getName()), object));
         site.getPoolsList().forEach(object -> objects.put(key(ObjectKind.POOL, object.getName()), object));
         site.getMembersList()
-                .forEach(object -> objects.put(
-                        key(ObjectKind.MEMBER, object.getPool() + "/" + object.getName()), targets.show(object)));
+                .forEach(object ->
+                        objects.put(key(ObjectKind.MEMBER, object.getPool() + "/" + object.getName()), object));
         site.getListenersList().forEach(object -> objects.put(key(ObjectKind.LISTENER, object.getName()), object));
         site.getLoadBalancersList()
                 .forEach(object -> objects.put(key(ObjectKind.LOAD_BALANCER, object.getName()), object));

@@ -3,6 +3,7 @@ package io.quorumlb.node.api.config;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.net.ServiceNames;
 import io.quorumlb.node.api.pool.ServiceTargets;
+import io.quorumlb.node.wire.ShownObjects;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Member;
@@ -48,7 +49,7 @@ final class ServiceDeclarations {
         if (shortForm.contains(name)) {
             given.pool().ifPresent(pool -> record(pool, given.listeners(), service));
         }
-        Optional<PoolPorts> stored = service.map(found -> ServiceTargets.of(cluster.model(), found.pool()));
+        Optional<PoolPorts> stored = service.map(found -> ShownObjects.ports(cluster.model(), found.pool()));
         Pool pool = given.pool()
                 .map(Pool.Builder::build)
                 .or(() -> stored.map(PoolPorts::showPool))
@@ -72,6 +73,10 @@ final class ServiceDeclarations {
             stored.ifPresent(ports -> own.forEach(listener -> keepNumber(listener, ports)));
         }
         PoolPorts ports = declare(declared, own, given, stored);
+        if (given.members().isEmpty() && !shortForm.contains(name)) {
+            stored.ifPresent(
+                    old -> ServiceTargets.requireCheckedPort(ports, old, "pools[%s].monitor.port".formatted(name)));
+        }
         isOwn.getOrDefault(false, List.of()).forEach(listener -> giveTarget(listener, ports, given, stored));
         if (service.isPresent() && stored.isPresent()) {
             store(given, ports, stored.get(), service.get());

@@ -8,7 +8,7 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.WireEnums;
-import io.quorumlb.node.api.pool.ServiceTargets;
+import io.quorumlb.node.wire.ShownObjects;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.ServiceConfig;
 import io.quorumlb.proto.v1.Site;
@@ -79,7 +79,15 @@ record StoredService(ClusterState cluster, Pool pool, List<Listener> listeners) 
 
     /** Returns the definition from which UpdateService builds these objects. The service must have a listener. */
     ServiceConfig config(String name) {
-        Site objects = new ServiceTargets(cluster.model()).show(objects());
+        Model shown = new ShownObjects(cluster.model()).show(List.of(pool.id()));
+        Site objects = new StoredService(
+                        cluster.withModel(shown),
+                        shown.pools().find(pool.id()).orElseThrow(),
+                        listeners.stream()
+                                .map(listener -> ModelCodec.toWire(
+                                        shown.listener(listener.getName()).orElseThrow(), pool.name()))
+                                .toList())
+                .objects();
         PortMap ports = PortMap.of(
                 PoolPorts.of(
                         objects.getPools(0),

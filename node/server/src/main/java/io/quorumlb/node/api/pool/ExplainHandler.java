@@ -42,6 +42,7 @@ import io.quorumlb.node.wire.EligibilityText;
 import io.quorumlb.node.wire.ObservationCodec;
 import io.quorumlb.node.wire.ProbesCodec;
 import io.quorumlb.node.wire.ReportCodec;
+import io.quorumlb.node.wire.ShownObjects;
 import io.quorumlb.proto.v1.ExplainMemberRequest;
 import io.quorumlb.proto.v1.ExplainMemberResponse;
 import io.quorumlb.proto.v1.MemberTurn;
@@ -120,7 +121,7 @@ public final class ExplainHandler {
 
     private ExplainMemberResponse.Builder explain() {
         response.setAnsweredBy(state.settings().self().value())
-                .setMember(new ServiceTargets(state.cluster().model()).show(member));
+                .setMember(new ShownObjects(state.cluster().model()).member(member));
         addForwarding();
         addDecision();
         addHistory();

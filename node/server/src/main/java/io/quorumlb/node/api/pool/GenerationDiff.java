@@ -9,6 +9,7 @@ import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.wire.ShownObjects;
 import io.quorumlb.proto.v1.DiffGenerationsRequest;
 import io.quorumlb.proto.v1.DiffGenerationsResponse;
 import io.quorumlb.proto.v1.MemberDifference;
@@ -49,6 +50,7 @@ public final class GenerationDiff {
         after.members().forEach(member -> ids.add(member.id()));
         SortedMap<Integer, Integer> slotsBefore = first.slotsByMember();
         SortedMap<Integer, Integer> slotsAfter = second.slotsByMember();
+        var shown = new ShownObjects(state.cluster().model());
         for (int id : ids) {
             response.addMembers(MemberDifference.newBuilder()
                     .setId(id)
@@ -61,7 +63,8 @@ public final class GenerationDiff {
                             .orElse(""))
                     .setAddress(after.member(id)
                             .or(() -> before.member(id))
-                            .map(member -> member.key().toString())
+                            .map(member ->
+                                    shown.address(pool.id(), member.key()).toString())
                             .orElse(""))
                     .setWeightBefore(memberValue(before, id, TableMember::weight))
                     .setWeightAfter(memberValue(after, id, TableMember::weight))

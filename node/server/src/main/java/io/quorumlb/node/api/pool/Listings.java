@@ -21,6 +21,7 @@ import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.wire.ShownObjects;
 import io.quorumlb.node.wire.SlotHistory;
 import io.quorumlb.proto.v1.CompactPoolResponse;
 import io.quorumlb.proto.v1.GetPoolSlotsResponse;
@@ -168,6 +169,7 @@ public final class Listings {
             response.addOwners(table.owner(slot));
         }
         SortedMap<Integer, Member> members = state.cluster().model().members();
+        var shown = new ShownObjects(state.cluster().model());
         generation
                 .members()
                 .forEach(member -> response.addMembers(MemberShare.newBuilder()
@@ -175,7 +177,8 @@ public final class Listings {
                         .setName(Optional.ofNullable(members.get(member.id()))
                                 .map(Member::name)
                                 .orElse(""))
-                        .setAddress(member.key().toString())
+                        .setAddress(
+                                shown.address(generation.poolId(), member.key()).toString())
                         .setWeight(member.weight())
                         .setEffectiveWeight(member.effectiveWeight())
                         .setSlots(slots.getOrDefault(member.id(), 0))

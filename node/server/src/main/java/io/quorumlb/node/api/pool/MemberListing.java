@@ -20,6 +20,7 @@ import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.wire.ObservationCodec;
+import io.quorumlb.node.wire.ShownObjects;
 import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.MemberObservation;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -39,7 +41,7 @@ public final class MemberListing {
     private final ClusterState cluster;
     private final Model model;
     private final MonotonicTime now;
-    private final ServiceTargets targets;
+    private final ShownObjects shown;
     private final Map<Integer, Table> tables = new HashMap<>();
 
     /** By the ID of a configured pool, the copies of each member in its port pools. */
@@ -53,7 +55,7 @@ public final class MemberListing {
         this.cluster = state.cluster();
         this.model = cluster.model();
         this.now = now;
-        this.targets = new ServiceTargets(model);
+        this.shown = new ShownObjects(model);
     }
 
     /** Returns the requested page. A server counts as troubled, or as still having traffic, if it is so on any port. */
@@ -95,13 +97,28 @@ public final class MemberListing {
     }
 
     private List<Member> departing(Pool pool) {
-        List<Member> members = new ArrayList<>(DepartingMembers.of(cluster, pool.id()));
+        List<Member> own = DepartingMembers.of(cluster, pool.id());
+        List<Member> members = new ArrayList<>(own);
         for (Pool port : model.portPoolsOf(pool.name())) {
             SortedMap<Integer, Member> originals = model.originalsOf(port);
             DepartingMembers.of(cluster, port.id())
-                    .forEach(copy -> members.add(originals.getOrDefault(copy.id(), copy)));
+                    .forEach(copy -> members.add(Optional.ofNullable(originals.get(copy.id()))
+                            .or(() -> adopt(copy, own))
+                            .orElse(copy)));
         }
         return members;
+    }
+
+    /** Finds the original of a copy after both have left the model, and records the copy with it. */
+    private Optional<Member> adopt(Member copy, List<Member> departing) {
+        Optional<Member> original = departing.stream()
+                .filter(member -> !model.members().containsKey(member.id())
+                        && member.key().address().equals(copy.key().address()))
+                .findFirst();
+        original.ifPresent(member -> copies.computeIfAbsent(member.poolId(), this::copiesIn)
+                .computeIfAbsent(member.id(), _ -> new ArrayList<>())
+                .add(copy));
+        return original;
     }
 
     private List<Member> copiesOf(Member member) {
@@ -140,7 +157,7 @@ public final class MemberListing {
         Table table = tables.computeIfAbsent(member.poolId(), this::table);
         int weight = table.weights().getOrDefault(member.id(), 0);
         return optionalFields(state, member, now)
-                .setMember(targets.show(member))
+                .setMember(shown.member(member))
                 .setEffectiveWeight(weight)
                 .setSlots(table.slots().getOrDefault(member.id(), 0))
                 .setKeepsConnections(ConnectionRetention.keepsAfterFailure(cluster, member))

@@ -1,16 +1,14 @@
 package io.quorumlb.node.api.pool;
 
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.node.api.error.ApiErrors;
-import io.quorumlb.proto.v1.Listener;
-import io.quorumlb.proto.v1.Site;
+import io.quorumlb.node.wire.ShownObjects;
+import io.quorumlb.service.CheckedPort;
 import io.quorumlb.service.PoolPorts;
 import io.quorumlb.service.ServiceContinuity;
 import java.util.HashMap;
@@ -18,10 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Applies {@link PoolPorts} to the configured services: to the objects that responses show, and to single edits. */
+/** Applies {@link PoolPorts} to single edits of the configured services. */
 public final class ServiceTargets {
     private final Model model;
     private final Map<String, Optional<PoolPorts>> byPool = new HashMap<>();
@@ -30,69 +27,17 @@ public final class ServiceTargets {
         this.model = model;
     }
 
-    /** Returns the ports of a pool, with the listeners that its service has now. */
-    public static PoolPorts of(Model model, Pool pool) {
-        var own = model.services().listenersOfPool(pool.name());
-        Map<Boolean, List<Listener>> listeners = model.configuredListenersOf(pool).stream()
-                .collect(Collectors.partitioningBy(
-                        own::contains,
-                        Collectors.mapping(listener -> ModelCodec.toWire(listener, pool.name()), Collectors.toList())));
-        return PoolPorts.of(
-                ModelCodec.toResponse(pool),
-                listeners.getOrDefault(true, List.of()),
-                listeners.getOrDefault(false, List.of()),
-                model.presentMembersOf(pool.id()).stream()
-                        .filter(member -> member.discovery().isEmpty())
-                        .map(member -> member.key().port()));
-    }
-
     /** In a pool that records no service, each member has the port that its author gave it. */
     private Optional<PoolPorts> recorded(String pool) {
         return byPool.computeIfAbsent(
                 pool,
                 name -> model.pool(name)
                         .filter(found -> found.service().isPresent())
-                        .map(found -> of(model, found)));
+                        .map(found -> ShownObjects.ports(model, found)));
     }
 
     private Optional<PoolPorts> uniform(String pool) {
         return recorded(pool).filter(PoolPorts::isUniform);
-    }
-
-    /** Returns a member's address as users see it. */
-    public MemberKey address(Member member) {
-        return model.pools()
-                .find(member.poolId())
-                .flatMap(pool -> uniform(pool.name()))
-                .filter(PoolPorts::hasLeftoverKeys)
-                .map(ports -> new MemberKey(member.key().address(), ports.shownPort()))
-                .orElse(member.key());
-    }
-
-    /** Returns a member as users see it. */
-    public io.quorumlb.proto.v1.Member show(Member member) {
-        return show(ModelCodec.toWire(member, model));
-    }
-
-    /** Returns a stored member as users see it. */
-    public io.quorumlb.proto.v1.Member show(io.quorumlb.proto.v1.Member member) {
-        return uniform(member.getPool()).map(ports -> ports.show(member)).orElse(member);
-    }
-
-    /** Returns stored objects as users see them. */
-    public Site show(Site stored) {
-        Site.Builder site = stored.toBuilder().clearPools().clearMembers().clearListeners();
-        stored.getPoolsList()
-                .forEach(pool -> site.addPools(uniform(pool.getName())
-                        .map(ports -> PoolPorts.withCheckedPort(
-                                pool, ports.showPool().getMonitor().getPort()))
-                        .orElse(pool)));
-        stored.getMembersList().forEach(member -> site.addMembers(show(member)));
-        stored.getListenersList()
-                .forEach(listener -> site.addListeners(uniform(listener.getPool())
-                        .map(ports -> ports.show(listener))
-                        .orElse(listener)));
-        return site.build();
     }
 
     /** Returns the creation of a listener, with its target unless that is the members' stored port. */
@@ -121,6 +66,16 @@ public final class ServiceTargets {
                         field,
                         "%1$s is missing: service '%2$s' has only port %3$d, so port %4$d may be meant for the members' port %4$d or %3$d; name one with --member-port or memberPort"
                                 .formatted(field, ports.pool().getName(), ports.shownPort(), port)));
+    }
+
+    /** Rejects a new type of check that does not fit the service's lowest port, unless it names a port. */
+    public static void requireCheckedPort(PoolPorts declared, PoolPorts stored, String field) {
+        if (declared.pool().getMonitor().getType() != stored.pool().getMonitor().getType()) {
+            CheckedPort.ambiguity(declared).ifPresent(message -> {
+                throw ApiErrors.invalidInState(
+                        field, "%s: %s with --probe-port or monitor.port".formatted(field, message));
+            });
+        }
     }
 
     /** Returns the creation of a member, with the stored port of the others if it has the port that they show. */
@@ -158,6 +113,7 @@ public final class ServiceTargets {
                             stored.own().stream().map(stored::show).toList(),
                             List.of(),
                             Stream.of(stored.shownPort()));
+                    requireCheckedPort(declared, stored, "monitor.port");
                     var members = model.presentMembersOf(stored.pool().getId()).stream()
                             .map(member -> ModelCodec.toWire(member, model))
                             .toList();

@@ -9,13 +9,13 @@ import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.node.api.pool.MemberListing;
-import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.core.query.UnhealthyMemberFilter;
 import io.quorumlb.node.core.report.MemberSince;
 import io.quorumlb.node.core.report.Observations;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.wire.ObservationCodec;
+import io.quorumlb.node.wire.ShownObjects;
 import io.quorumlb.proto.v1.MemberMatch;
 import io.quorumlb.proto.v1.MemberMatchOrBuilder;
 import io.quorumlb.proto.v1.SearchMembersRequest;
@@ -199,13 +199,16 @@ public final class MemberSearch {
         MemberMatch.Builder match = toWire(state, result.worst(), statuses, now);
         match.getStatusBuilder()
                 .setMember(ModelCodec.toWire(result.server(), model).toBuilder()
-                        .setAddress(new ServiceTargets(model)
+                        .setAddress(new ShownObjects(model)
                                 .address(result.worst().member())
                                 .toString()));
-        match.setDeletion(MemberState.deletion(match.getStatus().toBuilder()
-                .setMember(ModelCodec.toWire(result.server(), model).toBuilder()
-                        .setPool(result.worst().pool().configuredName()))
-                .build()));
+        match.setDeletion(MemberState.deletion(
+                match.getStatus().toBuilder()
+                        .setMember(ModelCodec.toWire(result.server(), model).toBuilder()
+                                .setPool(result.worst().pool().configuredName()))
+                        .build(),
+                model.presentMembersOf(result.server().poolId()).stream()
+                        .map(member -> ModelCodec.toWire(member, model))));
         result.traffic().ifPresent(match.getStatusBuilder()::setTraffic);
         if (result.entries().size() > 1) {
             var listeners = result.entries().stream()

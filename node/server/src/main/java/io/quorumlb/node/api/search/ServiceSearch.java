@@ -8,10 +8,10 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.api.error.ApiErrors;
-import io.quorumlb.node.api.pool.ServiceTargets;
 import io.quorumlb.node.api.request.ListQuery;
 import io.quorumlb.node.core.report.ServiceHealth;
 import io.quorumlb.node.wire.ServiceListing;
+import io.quorumlb.node.wire.ShownObjects;
 import io.quorumlb.proto.v1.GetTrafficResponse;
 import io.quorumlb.proto.v1.SearchServicesRequest;
 import io.quorumlb.proto.v1.SearchServicesResponse;
@@ -229,7 +229,7 @@ public final class ServiceSearch {
         result.member()
                 .ifPresent(member -> match.setMatchingMember(member.name())
                         .setMatchingMemberAddress(
-                                new ServiceTargets(model).address(member).toString()));
+                                new ShownObjects(model).address(member).toString()));
         return match;
     }
 
