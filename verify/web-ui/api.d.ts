@@ -301,6 +301,7 @@ declare namespace Api {
     vip?: { address: string; owner: string };
     slotFunction?: string;
     provisionalTakeover?: boolean;
+    failoverTimeMillis?: number;
     featureLevel?: number;
     node?: { kind: string; node: { id: string } };
     timers?: { pool: string; member: string; timers?: Timers };

@@ -1,5 +1,6 @@
 """The load balancers that bench-vip and bench-connections compare. Each has three hosts on the flat lab's network."""
 
+import argparse
 import contextlib
 import json
 import subprocess
@@ -86,14 +87,14 @@ class Quorumlb:
 
     @staticmethod
     def converged() -> bool:
-        if not succeeds("cluster", "status"):
-            return False
-        # Gateway addresses return last, ten seconds after their node has recovered. Each further fault would prolong that.
-        gateways = [gateway for segment in query("segment", "list")["segments"] for gateway in segment["gateways"]]
-        away = {gateway["node"] for gateway in gateways if gateway["owner"] != gateway["node"]}
-        for node in away:
-            succeeds("node", "maintenance", "off", "--no-wait", node)
-        return not away
+        # Gateway addresses return last, after their node's hold-down. Each further fault would prolong that.
+        with contextlib.suppress(subprocess.CalledProcessError):
+            gateways = [gateway for segment in query("segment", "list")["segments"] for gateway in segment["gateways"]]
+            away = {gateway["node"] for gateway in gateways if gateway["owner"] != gateway["node"]}
+            for node in away:
+                succeeds("node", "maintenance", "off", "--no-wait", node)
+            return not away and succeeds("cluster", "status")
+        return False
 
     @staticmethod
     def leader() -> str:
@@ -106,6 +107,20 @@ def succeeds(*arguments: str) -> bool:
 
 def query(*arguments: str) -> Any:
     return json.loads(on("n1", "lbctl", "-o", "json", *arguments))
+
+
+def add_failover_time(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--failover-millis", type=int, default=600, metavar="100..2000", help="quorumlb's failover time (default: 600)")
+
+
+@contextlib.contextmanager
+def failover_time(millis: int) -> Iterator[None]:
+    before = query("cluster", "status")["failoverTimeMillis"]
+    on("n1", "lbctl", "cluster", "failover-time", f"{millis}ms")
+    try:
+        yield
+    finally:
+        wait_until("the failover time is restored", lambda: succeeds("cluster", "failover-time", f"{before}ms"))
 
 
 class Keepalived:

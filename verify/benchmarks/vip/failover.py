@@ -18,7 +18,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import IO, Any
 
-from balancers import Balancer, Keepalived, Quorumlb, on, wait_until
+from balancers import Balancer, Keepalived, Quorumlb, add_failover_time, failover_time, on, wait_until
 from faults import ALL_BALANCERS, CLEAN, EVENTS, KILLED_MEMBER, LASTING, PARTIAL, Event, no_fault
 
 RATE = 100
@@ -193,6 +193,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--quick", action="store_true",
                         help=f"measure quorumlb and each keepalived at the same time, and end {RECOVERED_SECONDS} s after the recovery; "
                              "has no effect on partial faults and stale-owner")
+    add_failover_time(parser)
     return parser.parse_args()
 
 
@@ -224,10 +225,12 @@ def main() -> int:
         "direct": Quorumlb("direct", "172.30.0.51", 8081),
         "keepalived": Keepalived("keepalived, default timers", "tracking"),
         "keepalived-fast": Keepalived("keepalived, fast timers", "fast", group=1),
+        "keepalived-fastest": Keepalived("keepalived, 10 ms advertisements", "fastest", group=2),
     }
     events = [EVENTS[name] for chosen in options.events for name in GROUPS.get(chosen, [chosen])]
     cases = [Case(event, balancers[name]) for event in events for name in options.balancers or event.balancers]
     with contextlib.ExitStack() as running:
+        running.enter_context(failover_time(options.failover_millis))
         for balancer in {case.balancer for case in cases}:
             if isinstance(balancer, Keepalived):
                 running.callback(balancer.stop)

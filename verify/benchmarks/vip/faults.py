@@ -12,6 +12,7 @@ CHAOS = Path(__file__).resolve().parents[3] / "chaos"
 TABLE = "quorumlb_bench"
 ROUTER, UNUSED_ADDRESS = "172.30.0.1", "[fd00:1::99]:8080"
 KILLED_MEMBER = "be1"
+KEEPALIVED = ("keepalived", "keepalived-fast", "keepalived-fastest")
 FLAP_DOWN_SECONDS, FLAP_PERIOD_SECONDS = 3, 25
 REBOOT_SECONDS, LATE_PORT_SECONDS = 15, 6
 
@@ -169,7 +170,7 @@ class Event:
     earlier_fault: Fault = no_fault
     on_leader: bool = True
     dead_member: str | None = None
-    balancers: tuple[str, ...] = ("source_nat", "keepalived", "keepalived-fast")
+    balancers: tuple[str, ...] = ("source_nat", *KEEPALIVED)
     # Traffic continues for this long after the fault begins. A failure in its last second means that the service has not recovered.
     observed_seconds: int = 11
     padding_bytes: int = 0
@@ -179,7 +180,7 @@ class Event:
         return self.dead_member is None and self not in PARTIAL.values()
 
 
-ALL_BALANCERS = ("source_nat", "direct", "keepalived", "keepalived-fast")
+ALL_BALANCERS = ("source_nat", "direct", *KEEPALIVED)
 CLEAN = {
     "owner-lost": Event("owner lost", unplug_owner, on_leader=False, balancers=ALL_BALANCERS),
     "leader-lost": Event("owner lost, Raft leader", unplug_owner, balancers=("source_nat",)),

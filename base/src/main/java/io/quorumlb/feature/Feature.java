@@ -159,7 +159,9 @@ public enum Feature {
     /** The state has the time of the last backup. */
     BACKUP_RECORDS(7),
     /** A service's port pools and the port of its TCP check depend neither on the members' stored port nor on earlier settings. */
-    DECLARED_PORTS(7);
+    DECLARED_PORTS(7),
+    /** The cluster has a failover time. A node votes on a silent peer, and checks a router that a peer has lost. */
+    FAILOVER_TIME(7);
 
     private static final int HIGHEST_LEVEL =
             Arrays.stream(values()).mapToInt(Feature::level).max().orElseThrow();

@@ -4,6 +4,7 @@ import io.quorumlb.lbctl.ca.CaInit;
 import io.quorumlb.lbctl.ca.CaIssue;
 import io.quorumlb.lbctl.ca.CaRenew;
 import io.quorumlb.lbctl.ca.CaRequest;
+import io.quorumlb.lbctl.cluster.ClusterFailoverTime;
 import io.quorumlb.lbctl.cluster.ClusterLeader;
 import io.quorumlb.lbctl.cluster.ClusterNodes;
 import io.quorumlb.lbctl.cluster.ClusterProvisionalTakeover;
@@ -351,6 +352,7 @@ final class CommandTree {
                 new Verb("leader", ClusterLeader::new),
                 new Verb("transfer-leader", ClusterTransferLeader::new),
                 new Verb("slot-function", ClusterSlotFunction::new),
+                new Verb("failover-time", ClusterFailoverTime::new),
                 new Verb("provisional-takeover", ClusterProvisionalTakeover::new),
                 new Verb("recover", ClusterRecover::new));
     }

@@ -82,6 +82,7 @@ class DryRunCommandsTest {
             node maintenance on n2                         | set node n2: maintenance off -> on
             cluster transfer-leader                        | set cluster: leader
             cluster provisional-takeover off               | set cluster: provisional_takeover on -> off
+            cluster failover-time 100ms                    | set cluster: failover_time 600ms -> 100ms
             """)
     void dryRunShowsTheChangeAndCommitsNothing(String line, String part) {
         // The guards of the node commands reject them until the cluster has recovered from a pause of this process.

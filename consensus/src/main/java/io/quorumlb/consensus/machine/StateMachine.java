@@ -128,6 +128,8 @@ public final class StateMachine {
                 new ApplyResult(state.with(function), new Outcome.Done(0, state.revision()));
             case Command.SetProvisionalTakeover(boolean enabled) ->
                 new ApplyResult(state.withProvisionalTakeoverDisabled(!enabled), new Outcome.Done(0, state.revision()));
+            case Command.SetFailoverTime(var time) ->
+                new ApplyResult(state.withFailoverTime(time), new Outcome.Done(0, state.revision()));
             case Command.RecordBackup() ->
                 new ApplyResult(
                         state.withLastBackupMillis(state.requests().clockMillis()),

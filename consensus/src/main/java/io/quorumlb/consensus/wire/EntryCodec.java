@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.DeleteMember.Departure;
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.pool.ReportedWeights;
@@ -87,6 +88,7 @@ public final class EntryCodec {
             case Command.SetSlotFunction(var function) ->
                 entry.setSetSlotFunction(WireEnums.SLOT_FUNCTION.toWire(function));
             case Command.SetProvisionalTakeover(boolean enabled) -> entry.setSetProvisionalTakeover(enabled);
+            case Command.SetFailoverTime(var time) -> entry.setSetFailoverTimeMillis(time.millis());
             case Command.RecordBackup() -> entry.setRecordBackup(true);
             case Command.SetFeatureLevel(int level) -> entry.setSetFeatureLevel(level);
             case Command.SetClusterPorts set -> entry.setSetClusterPorts(NodesCodec.toWire(set));
@@ -239,6 +241,8 @@ public final class EntryCodec {
                 new Command.SetSlotFunction(
                         WireEnums.SLOT_FUNCTION.fromWire("set_slot_function", entry.getSetSlotFunction()));
             case SET_PROVISIONAL_TAKEOVER -> new Command.SetProvisionalTakeover(entry.getSetProvisionalTakeover());
+            case SET_FAILOVER_TIME_MILLIS ->
+                new Command.SetFailoverTime(FailoverTime.ofMillis(entry.getSetFailoverTimeMillis()));
             case RECORD_BACKUP -> new Command.RecordBackup();
             case SET_FEATURE_LEVEL ->
                 new Command.SetFeatureLevel(FeatureLevels.requireSupported(entry.getSetFeatureLevel()));

@@ -3,6 +3,7 @@ package io.quorumlb.consensus.wire;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.ClusterState.LastIds;
 import io.quorumlb.consensus.model.ConfigObject;
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Member;
@@ -42,6 +43,10 @@ public final class SnapshotCodec {
                 .setSlotFunctionChosen(state.hashing().chosen())
                 .setProvisionalTakeoverDisabled(state.provisionalTakeoverDisabled())
                 .setLastBackupMillis(state.lastBackupMillis())
+                .setFailoverTimeMillis(
+                        state.failoverTime().equals(FailoverTime.DEFAULT)
+                                ? 0
+                                : state.failoverTime().millis())
                 .setFeatureLevel(state.featureLevel())
                 .setLastSegmentId(state.lastIds().segment())
                 .setLastPoolId(state.lastIds().pool())
@@ -137,7 +142,10 @@ public final class SnapshotCodec {
                         .toList(),
                 IdMap.of(removals),
                 message.getProvisionalTakeoverDisabled(),
-                WireField.number("snapshot.last_backup_millis", message.getLastBackupMillis()));
+                WireField.number("snapshot.last_backup_millis", message.getLastBackupMillis()),
+                message.getFailoverTimeMillis() == 0
+                        ? FailoverTime.DEFAULT
+                        : FailoverTime.ofMillis(message.getFailoverTimeMillis()));
     }
 
     /** Decodes objects and indexes them by ID; rejects duplicate IDs. */

@@ -13,6 +13,7 @@ import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.ClusterPorts;
 import io.quorumlb.consensus.model.Enrollment;
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
@@ -151,7 +152,10 @@ public final class RandomCommands {
             case Command.UpdateMember _ when owning.nextInt(6) == 0 -> ownership(state);
             case Command.UpdateMember _ when resetting.nextInt(8) == 0 -> reset(state);
             case Command.UpdateMember _
-            when takingOver.nextInt(12) == 0 -> new Command.SetProvisionalTakeover(takingOver.nextInt(3) == 0);
+            when takingOver.nextInt(12) == 0 ->
+                takingOver.nextBoolean()
+                        ? new Command.SetProvisionalTakeover(takingOver.nextInt(3) == 0)
+                        : new Command.SetFailoverTime(FailoverTime.ofMillis(100 * takingOver.nextInt(1, 8)));
             case Command.SetNode _
             when listening.nextInt(8) == 0 ->
                 new Command.SetClusterPorts(new ClusterPorts(List.of(7_501, listening.nextInt(7_502, 7_510))));

@@ -9,6 +9,7 @@ import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.ClusterPorts;
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.webhook.WebhookCommand;
@@ -40,6 +41,7 @@ class EveryCommandTest {
                         new Command.SetSlotFunction(SlotFunction.DP_HASH),
                         new Command.SetProvisionalTakeover(false),
                         new Command.RecordBackup(),
+                        new Command.SetFailoverTime(FailoverTime.ofMillis(100)),
                         new Command.SetClusterPorts(new ClusterPorts(List.of(7501, 7502))),
                         new Command.MoveListeners(7),
                         new Command.PromoteMember("db", "db2", 7),

@@ -126,7 +126,8 @@ public final class OvsDatapath implements Datapath {
         this.client = new OpenFlowClient(
                 bridge.timeout(),
                 bridge.echoTimeout(),
-                new SwitchWatcher(this::onExternalChange, watcher.onDisconnect(), this::onSilence));
+                new SwitchWatcher(
+                        this::onExternalChange, watcher.onDisconnect(), this::onSilence, watcher.echoInterval()));
     }
 
     /** The userspace datapath lists its connections on the thread that responds to echo requests. */

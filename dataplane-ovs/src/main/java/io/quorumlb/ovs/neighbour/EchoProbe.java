@@ -9,6 +9,7 @@ import io.quorumlb.ovs.packet.EchoRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Sends an echo request on a packet socket and waits for its reply. A packet socket receives the reply before the
@@ -21,22 +22,23 @@ public final class EchoProbe {
     private EchoProbe() {}
 
     /**
-     * Returns true if the reply arrives in time. Blocks in native calls, so it must not run on a virtual thread.
+     * Reports whether the reply arrives in time. Blocks in native calls, so it must not run on a virtual thread.
      *
+     * @param result is called before the socket is closed, for which Linux takes tens of milliseconds
      * @throws LinuxException if the request cannot be sent
      */
-    public static boolean responds(String interfaceName, EchoRequest request, Duration timeout) throws LinuxException {
+    public static void send(String interfaceName, EchoRequest request, Duration timeout, Consumer<Boolean> result)
+            throws LinuxException {
         PacketSocket.Kind replies = replies(request.target().family());
         try (PacketSocket socket = PacketSocket.open(NetworkInterfaces.index(interfaceName), replies)) {
             socket.send(request.bytes());
             long deadline = System.nanoTime() + timeout.toNanos();
-            for (long left = timeout.toNanos(); left > 0; left = deadline - System.nanoTime()) {
+            boolean replied = false;
+            for (long left = timeout.toNanos(); left > 0 && !replied; left = deadline - System.nanoTime()) {
                 Poller.await(List.of(socket), Duration.ofNanos(left).plusMillis(1));
-                if (hasReply(socket, request)) {
-                    return true;
-                }
+                replied = hasReply(socket, request);
             }
-            return false;
+            result.accept(replied);
         }
     }
 

@@ -7,10 +7,11 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
-import io.netty.handler.timeout.IdleStateHandler;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Opens successive connections to one switch and keeps counters across them. */
@@ -58,11 +59,10 @@ public final class OpenFlowClient implements AutoCloseable {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                // Four echo requests are sent before a switch counts as dead.
-                long echoIntervalMillis = Math.max(1, echoTimeout.toMillis() / 4);
                 var _ = channel.pipeline()
                         .addLast(new MessageDecoder())
-                        .addLast(new IdleStateHandler(echoIntervalMillis, 0, 0, TimeUnit.MILLISECONDS))
+                        .addLast(new EchoTimer(() ->
+                                Collections.min(List.of(watcher.echoInterval().get(), echoTimeout.dividedBy(4)))))
                         .addLast(handler);
             }
         };

@@ -37,7 +37,9 @@ class SwitchHandlerTest {
     void twoMissedEchoRequestsAreReportedOnceAndSoIsTheNextMessage(boolean dumping, SwitchSilence expected) {
         List<SwitchSilence> reported = new ArrayList<>();
         var handler = new SwitchHandler(
-                Duration.ofNanos(1), new OpenFlowCounters(), new SwitchWatcher(() -> {}, _ -> {}, reported::add));
+                Duration.ofNanos(1),
+                new OpenFlowCounters(),
+                new SwitchWatcher(() -> {}, _ -> {}, reported::add, () -> Duration.ZERO));
         var channel = new EmbeddedChannel(handler);
         channel.writeInbound(new Message.Hello(1, 6, 1 << 6));
         handler.begin(dumping ? new ReadExchange(100, 1) : new QueryExchange(100, 1));

@@ -61,6 +61,14 @@ public class DurationConverter implements ITypeConverter<Duration> {
         }
     }
 
+    /** Parses the failover time. */
+    public static final class Failover extends DurationConverter {
+        /** Creates the converter. */
+        public Failover() {
+            super(List.of("ms", "s"), "100ms", "2s");
+        }
+    }
+
     /** Parses the probe interval of a healthy member. */
     static final class Interval extends DurationConverter {
         Interval() {

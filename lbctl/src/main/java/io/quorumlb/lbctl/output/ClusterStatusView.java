@@ -22,17 +22,19 @@ import java.util.stream.Collectors;
 /** Shows the cluster status: verdict, nodes, each pool's state on each node, and problems. */
 public final class ClusterStatusView implements View<GetClusterStatusResponse> {
     private static final int DIGEST_DIGITS = 16;
+    private static final int FAILOVER_MILLIS_DEFAULT = 600;
     private static final int VIPS_MAX = 20;
 
     @Override
     public void show(GetClusterStatusResponse status, Page page) {
         page.line(new Cell(status.getVerdict(), status.getConverged() ? Cell.Tone.GOOD : Cell.Tone.BAD));
-        page.line("cluster %s, reported by %s, revision %d%s%s"
+        page.line("cluster %s, reported by %s, revision %d%s%s%s"
                 .formatted(
                         status.getClusterId(),
                         status.getAnsweredBy(),
                         status.getRevision(),
                         slotFunction(status),
+                        failoverTime(status),
                         page.width() == Page.Width.WIDE ? ", feature level " + status.getFeatureLevel() : ""));
         if (!status.getFeatureLevelHeldBy().isEmpty()) {
             page.line(new Cell(
@@ -76,6 +78,12 @@ public final class ClusterStatusView implements View<GetClusterStatusResponse> {
         return report.getUnknownReason().isEmpty()
                 ? Long.toString(count)
                 : "%s (%s)".formatted(count > 1 ? "at least " + count : "unknown", report.getUnknownReason());
+    }
+
+    /** Names only a time that an operator has set. */
+    private static String failoverTime(GetClusterStatusResponse status) {
+        int millis = status.getFailoverTimeMillis();
+        return millis == 0 || millis == FAILOVER_MILLIS_DEFAULT ? "" : ", failover time %dms".formatted(millis);
     }
 
     private static String slotFunction(GetClusterStatusResponse status) {

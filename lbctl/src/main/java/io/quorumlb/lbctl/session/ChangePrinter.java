@@ -85,6 +85,7 @@ final class ChangePrinter {
                     VIP,
                     SLOT_FUNCTION,
                     PROVISIONAL_TAKEOVER,
+                    FAILOVER_TIME_MILLIS,
                     FEATURE_LEVEL,
                     NODE,
                     EVENT_NOT_SET -> "";
@@ -154,6 +155,7 @@ final class ChangePrinter {
                                 kindName(event.getNode().getKind()));
             case PROVISIONAL_TAKEOVER ->
                 "provisional-takeover cluster " + (event.getProvisionalTakeover() ? "on" : "off");
+            case FAILOVER_TIME_MILLIS -> "failover-time cluster %dms".formatted(event.getFailoverTimeMillis());
             case FEATURE_LEVEL -> "feature-level cluster " + Integer.toUnsignedString(event.getFeatureLevel());
             case LOAD_BALANCER ->
                 "lb %s %s"

@@ -322,6 +322,7 @@ final class BugInjector {
                 beat.bounds(),
                 beat.peers(),
                 beat.readBackAge(),
+                beat.next(),
                 beat.extra());
     }
 
@@ -342,6 +343,7 @@ final class BugInjector {
                                         beat.bounds(),
                                         beat.peers(),
                                         beat.readBackAge(),
+                                        beat.next(),
                                         beat.extra()))
                                 .toList(),
                         message.deltas().stream()

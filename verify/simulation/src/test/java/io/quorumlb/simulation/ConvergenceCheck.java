@@ -37,7 +37,7 @@ final class ConvergenceCheck {
         long start = world.now();
         world.await(Invariant.CONVERGES_WITHIN_BOUND, limit, () -> {
             world.operators.overrideHeldChanges();
-            world.operators.skipFailbackDelays();
+            world.operators.skipHoldDowns();
             return Optional.of(String.join("; ", gaps())).filter(gaps -> !gaps.isEmpty());
         });
         world.note(() -> "converged");

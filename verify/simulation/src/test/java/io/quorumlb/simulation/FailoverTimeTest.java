@@ -1,9 +1,12 @@
 package io.quorumlb.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.ovs.flow.SwitchSilence;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The time after which a VIP leaves a failed owner, and the stalls that move nothing. */
@@ -38,8 +42,13 @@ class FailoverTimeTest {
         private final Object ownership;
 
         Run(ClusterLayout layout, long seed) {
+            this(layout, seed, FailoverTime.DEFAULT.millis());
+        }
+
+        Run(ClusterLayout layout, long seed, int failoverMillis) {
             cluster = new ScriptedCluster(layout.settings(seed));
             world = cluster.world;
+            cluster.commit(new Command.SetFailoverTime(FailoverTime.ofMillis(failoverMillis)));
             owner = new FaultInjector(cluster, layout).node(NodeRole.OWNER);
             cluster.run(13);
             ownership = cluster.latest().ownership();
@@ -86,19 +95,79 @@ class FailoverTimeTest {
         }
     }
 
-    @Test
-    void aLostOwnerIsReplacedWithinASecond() {
-        for (int phase = 0; phase < HEARTBEAT_MILLIS; phase += 50) {
-            var run = new Run(ClusterLayout.FLAT_APART, 1);
-            run.world.run(Duration.ofMillis(phase));
-            Duration took = run.failOver("host-lost");
-            assertTrue(took.toMillis() <= 1_050, took + " at phase " + phase);
+    @ParameterizedTest
+    @CsvSource({"100, FLAT", "100, TWO_HOSTS", "2000, FLAT"})
+    void aPauseOfHalfTheFailoverTimeMovesNothing(int millis, ClusterLayout layout) {
+        var run = new Run(layout, 1, millis);
+        for (int phase = 0; phase < 12; phase++) {
+            RunningStep pause = run.world.begin("host-frozen " + run.owner);
+            run.world.run(Duration.ofMillis(millis / 2 - 1));
+            pause.end();
+            run.world.run(Duration.ofMillis(2_007));
+            run.assertNothingMoved("at phase " + phase);
+        }
+    }
+
+    /** The limits are the longest times under traffic. In the layout FLAT, the owner leads. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            600, FLAT_APART, ,             host-lost,    650
+            600, FLAT,       ,             host-lost,    650
+            600, TWO_HOSTS,  ,             host-lost,    650
+            100, FLAT_APART, ,             host-lost,    135
+            100, FLAT,       ,             host-lost,    135
+            600, FLAT,       ,             switch-hung, 2300
+            100, FLAT,       ,             switch-hung,  900
+            600, FLAT,       ,             router-lost, 2700
+            100, FLAT,       ,             router-lost, 1100
+            600, FLAT,       host-lost,    host-lost,   2500
+            100, FLAT,       host-lost,    host-lost,    900
+            """)
+    void theFailoverTimeLimitsTheOutage(int millis, ClusterLayout layout, String ofStandby, String fault, int limit) {
+        for (int phase = 0; phase < 1_000; phase += 270) {
+            var run = new Run(layout, 1, millis);
+            var clients = new SteadyClients(run.world);
+            clients.open(8);
+            if (ofStandby != null) {
+                run.world.begin(ofStandby + " " + run.cluster.followers().getFirst());
+            }
+            for (int round = 0; round < 12; round++) {
+                var _ = clients.round();
+                run.world.run(Duration.ofMillis(round == 0 ? phase : 500));
+            }
+
+            Duration took = run.failOver(fault);
+
+            assertTrue(took.toMillis() <= limit, took + " at phase " + phase);
+            run.cluster.run(3);
+            assertEquals(List.of(), clients.round());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600, FLAT", "100, FLAT", "100, TWO_HOSTS"})
+    void needlessFailoversBreakNoConnectionHoweverYoung(int millis, ClusterLayout layout) {
+        var run = new Run(layout, 1, millis);
+        var clients = new SteadyClients(run.world);
+        for (int pause = 0; pause < 8; pause++) {
+            clients.open(2);
+            SimNode owner =
+                    run.world.lan.clientsSendTo(run.world.topology.vip()).orElseThrow();
+            RunningStep frozen = run.world.begin("host-frozen " + owner);
+            run.world.run(Duration.ofMillis(millis * 2L));
+            assertNotEquals(Optional.of(owner), run.world.lan.clientsSendTo(run.world.topology.vip()));
+            // These packets reach the successor, which has no copy of the youngest connections.
+            var _ = clients.round();
+            run.world.run(Duration.ofMillis(200 + pause * 37L));
+            frozen.end();
+            run.cluster.run(4);
+            assertEquals(List.of(), clients.round(), "after pause " + pause);
         }
     }
 
     @ParameterizedTest
     @MethodSource("phases")
-    void aHungSwitchLosesItsVipWithinThreeSecondsAndNoConnection(ClusterLayout layout, int seed) {
+    void aHungSwitchLosesItsVipInTimeAndNoConnection(ClusterLayout layout, int seed) {
         var run = new Run(layout, seed);
         var clients = new SteadyClients(run.world);
         clients.open(8);
@@ -106,7 +175,7 @@ class FailoverTimeTest {
 
         Duration took = run.failOver("switch-hung");
 
-        assertTrue(took.toMillis() <= 3_000, took::toString);
+        assertTrue(took.toMillis() <= 2_300, took::toString);
         run.world.run(Duration.ofMillis(200));
         assertEquals(List.of(), clients.round());
     }
@@ -186,7 +255,7 @@ class FailoverTimeTest {
         var run = new Run(ClusterLayout.FLAT_APART, 1);
         Runnable repair = run.world.lan.detach(run.cluster.leader().id, run.world.topology.uplink());
         // Each audit ends the suspicion.
-        for (int millis = 0; millis < 2_800; millis += 20) {
+        for (int millis = 0; millis < 1_600; millis += 20) {
             run.owner.deliver(run.owner.life(), new NodeEvent.SwitchSilenceChanged(SwitchSilence.UNEXPLAINED));
             run.world.run(Duration.ofMillis(20));
         }

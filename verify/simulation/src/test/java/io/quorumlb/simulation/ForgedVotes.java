@@ -96,6 +96,7 @@ final class ForgedVotes {
                 bounds,
                 beat.peers(),
                 beat.readBackAge(),
+                beat.next(),
                 beat.extra());
         var delta = new RecordDelta(owner, beat.incarnation(), beat.version(), version, version, entries);
         return new NodeEvent.GossipReceived(

@@ -10,8 +10,8 @@ import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.RequestId;
-import io.quorumlb.node.core.gateway.GatewayFailback;
-import io.quorumlb.node.core.ranking.state.FailbackDelay;
+import io.quorumlb.node.core.gateway.GatewayAssignment;
+import io.quorumlb.node.core.ranking.state.HoldDown;
 import io.quorumlb.node.core.report.ReportBuilder;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -133,13 +133,14 @@ final class Operators {
         }
     }
 
-    /** Returns the gateways of repaired nodes whose failback delay has grown. The first delay must end by itself. */
-    void skipFailbackDelays() {
+    /** Ends the hold-downs of repaired nodes that have grown. The first one must end by itself. */
+    void skipHoldDowns() {
         world.leader()
                 .filter(leader -> leader.acting() && world.now() >= skipsAgainAt)
-                .ifPresent(leader -> leader.state().gateways().failbackDelays().forEach((node, delay) -> {
-                    if (delay.length().compareTo(FailbackDelay.FIRST.length()) > 0) {
-                        GatewayFailback.skipDelay(leader.state(), node, leader.now())
+                .ifPresent(leader -> leader.state().gateways().stability().forEach((node, history) -> {
+                    if (history.runningHoldDowns(leader.now())
+                            .anyMatch(held -> held.length().compareTo(HoldDown.FIRST) > 0)) {
+                        GatewayAssignment.skipHoldDown(leader.state(), node, leader.now())
                                 .ifPresent(command -> {
                                     skipsAgainAt = world.now() + RETRY.toNanos();
                                     write(leader, command, _ -> {});

@@ -23,7 +23,6 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.webhook.StatusEvents;
-import io.quorumlb.ovs.packet.EchoBurst;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.time.Duration;
@@ -43,7 +42,6 @@ import java.util.stream.IntStream;
 
 /** Performs the core's effects in the simulated world. It is the only class that knows every event and effect. */
 final class SimEffectPerformer {
-    private static final Duration CHECK_TIMEOUT = Duration.ofMillis(300);
 
     private static final Set<Class<? extends NodeEffect>> WITNESS_EFFECTS = Set.of(
             NodeEffect.Probe.class,
@@ -159,7 +157,7 @@ final class SimEffectPerformer {
             case NodeEffect.ProbePeerPath check -> probePath(check);
             case NodeEffect.CheckPaths checks -> new SimPathProbes(world, node, this::later).check(checks);
             case NodeEffect.SendEchoes echoes -> new SimPathProbes(world, node, this::later).echo(echoes);
-            case NodeEffect.SendRoutedEchoes round -> later(EchoBurst.TIMEOUT, node.takeover.echo(round));
+            case NodeEffect.SendRoutedEchoes round -> later(round.timeout(), node.takeover.echo(round));
             case NodeEffect.RespondProvisionally request -> node.takeover.respond(request);
             case NodeEffect.RecordLeaderContact _ -> node.takeover.recordLeaderContact();
             case NodeEffect.ForgetLeaderContact _ -> node.takeover.wipe();
@@ -301,7 +299,7 @@ final class SimEffectPerformer {
                 && world.lan.connected(node.id, other.id)
                 && world.lan.connected(other.id, node.id)
                 && world.ports.passesBothWays(SimPorts.of(node.id), SimPorts.of(other.id), SimPorts.SMALL);
-        later(answers ? dice.millis(1, 5) : CHECK_TIMEOUT, new NodeEvent.PeerPathProbed(check.node(), answers));
+        later(answers ? dice.millis(1, 5) : check.timeout(), new NodeEvent.PeerPathProbed(check.node(), answers));
     }
 
     private void gossip(SimNode peer, GossipMessage message) {

@@ -7,6 +7,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.LocalDelivery;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.ovs.connection.StoredEntry;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
@@ -60,8 +61,6 @@ final class SimSwitch {
     static final Duration CALL_MAX = Duration.ofMillis(3_200);
 
     private static final Duration NOTICE = Duration.ofMillis(1);
-
-    private static final Duration ECHO_PERIOD = Duration.ofMillis(500);
 
     private static final Duration SOCKET_BUFFER_LASTS = Duration.ofSeconds(1);
     private static final int FOREIGN_TABLE = 160;
@@ -611,8 +610,9 @@ final class SimSwitch {
             int life = node.life();
             frozenAt = since;
             // The controller's last echo request was answered up to one period ago.
-            Duration answered = echoes.between(Duration.ZERO, ECHO_PERIOD);
-            world.scheduler.after(ECHO_PERIOD.multipliedBy(3).minus(answered), () -> {
+            Duration period = new TrafficTimers(world.latest().failoverTime()).round();
+            Duration answered = echoes.between(Duration.ZERO, period);
+            world.scheduler.after(period.multipliedBy(2).minus(answered), () -> {
                 if (freezes > 0 && frozenAt == since && node.life() == life && node.acting() && !silent) {
                     silent = true;
                     report(new NodeEvent.SwitchSilenceChanged(SwitchSilence.UNEXPLAINED));

@@ -59,6 +59,7 @@ import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import io.quorumlb.proto.v1.ResetClientConnectionsRequest;
 import io.quorumlb.proto.v1.RollbackPoolRequest;
 import io.quorumlb.proto.v1.RunAction;
+import io.quorumlb.proto.v1.SetFailoverTimeRequest;
 import io.quorumlb.proto.v1.SetHealthMonitorRequest;
 import io.quorumlb.proto.v1.SetLabelsRequest;
 import io.quorumlb.proto.v1.SetListenerWhenEmptyRequest;
@@ -359,6 +360,8 @@ final class WriteRequests {
                 SetSlotFunctionRequest.newBuilder().setSlotFunction(objects.any(SlotFunction.values()));
             case "SetProvisionalTakeover" ->
                 SetProvisionalTakeoverRequest.newBuilder().setEnabled(dice.percent(60));
+            case "SetFailoverTime" ->
+                SetFailoverTimeRequest.newBuilder().setFailoverTimeMillis(dice.percent(50) ? 100 : 600);
             case "RecordBackup" -> RecordBackupRequest.newBuilder();
             case "AddNode" ->
                 AddNodeRequest.newBuilder()

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.ClusterPorts;
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.GuardOverride;
@@ -480,6 +481,9 @@ public sealed interface Command {
 
     /** Turns provisional takeovers on or off. The configuration revision does not change. */
     record SetProvisionalTakeover(boolean enabled) implements Command {}
+
+    /** Sets the failover time. The configuration revision does not change. */
+    record SetFailoverTime(FailoverTime time) implements Command {}
 
     /** Records that a client has stored a backup, at the time of the replicated clock. The revision does not change. */
     record RecordBackup() implements Command {}

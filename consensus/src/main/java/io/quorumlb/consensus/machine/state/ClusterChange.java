@@ -2,6 +2,7 @@ package io.quorumlb.consensus.machine.state;
 
 import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
@@ -107,6 +108,9 @@ public sealed interface ClusterChange {
 
     /** An operator turned provisional takeovers on or off. */
     record ProvisionalTakeoverChanged(boolean enabled) implements ClusterChange {}
+
+    /** An operator set the failover time. */
+    record FailoverTimeChanged(FailoverTime time) implements ClusterChange {}
 
     /** The cluster's feature level was raised. */
     record FeatureLevelChanged(int level) implements ClusterChange {}

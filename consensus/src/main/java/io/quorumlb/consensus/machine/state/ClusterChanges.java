@@ -53,6 +53,9 @@ public final class ClusterChanges {
         if (before.provisionalTakeoverDisabled() != after.provisionalTakeoverDisabled()) {
             found.changes.add(new ClusterChange.ProvisionalTakeoverChanged(!after.provisionalTakeoverDisabled()));
         }
+        if (!before.failoverTime().equals(after.failoverTime())) {
+            found.changes.add(new ClusterChange.FailoverTimeChanged(after.failoverTime()));
+        }
         if (before.featureLevel() != after.featureLevel()) {
             found.changes.add(new ClusterChange.FeatureLevelChanged(after.featureLevel()));
         }

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.machine.state;
 
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.Guard;
@@ -96,7 +97,8 @@ public record ClusterState(
         List<FormerLease> formerLeases,
         IdMap<Long> removals,
         boolean provisionalTakeoverDisabled,
-        long lastBackupMillis)
+        long lastBackupMillis,
+        FailoverTime failoverTime)
         implements ClusterStateBuilder.With {
     /** The number of generations retained per pool. */
     public static final int HISTORY_MAX = 64;
@@ -145,7 +147,8 @@ public record ClusterState(
                 List.of(),
                 IdMap.empty(),
                 false,
-                0);
+                0,
+                FailoverTime.DEFAULT);
     }
 
     /** Returns the current generation of a pool; empty before its first. */

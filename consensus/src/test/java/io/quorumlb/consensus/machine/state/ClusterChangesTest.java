@@ -8,6 +8,7 @@ import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.machine.state.ClusterChange.Kind;
 import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.LoadBalancer;
 import io.quorumlb.consensus.model.Maintenance;
@@ -52,6 +53,7 @@ class ClusterChangesTest {
         private final SortedMap<IpAddress, VipOwner> vipOwners = new TreeMap<>();
         private int featureLevel;
         private boolean takeoverDisabled;
+        FailoverTime failoverTime = FailoverTime.DEFAULT;
 
         void take(ClusterChange change) {
             switch (change) {
@@ -101,6 +103,7 @@ class ClusterChangesTest {
                     timers.put(pool + "/" + member, now);
                 case ClusterChange.FeatureLevelChanged(int level) -> featureLevel = level;
                 case ClusterChange.ProvisionalTakeoverChanged(boolean enabled) -> takeoverDisabled = !enabled;
+                case ClusterChange.FailoverTimeChanged(var time) -> failoverTime = time;
                 case ClusterChange.NodeChanged(Kind kind, ClusterNode node) -> {
                     ClusterNode before = kind == Kind.DELETED ? nodes.remove(node.id()) : nodes.put(node.id(), node);
                     assertEquals(kind != Kind.CREATED, before != null, () -> kind + " " + node);
@@ -123,6 +126,7 @@ class ClusterChangesTest {
 
         void knows(ClusterState state) {
             assertEquals(state.provisionalTakeoverDisabled(), takeoverDisabled);
+            assertEquals(state.failoverTime(), failoverTime);
             assertEquals(state.model().segments(), segments);
             assertEquals(configuredPools(state), pools);
             SortedMap<Integer, Member> present = new TreeMap<>(state.model().members());

@@ -307,7 +307,10 @@ public class OwnedVipPacketsTest {
                     FlatFixture.node(family, prober.number()),
                     gateway(family, 1),
                     0x1234_5678);
-            results.add(prober.host().namespace().call(() -> EchoProbe.responds("eth0", request, timeout)));
+            prober.host().namespace().call(() -> {
+                EchoProbe.send("eth0", request, timeout, results::add);
+                return results;
+            });
         }
         return results;
     }

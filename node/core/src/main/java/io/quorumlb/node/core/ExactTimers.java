@@ -2,6 +2,7 @@ package io.quorumlb.node.core;
 
 import io.quorumlb.node.core.gossip.GossipExchange;
 import io.quorumlb.node.core.install.PrimaryLease;
+import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.ranking.NodeHistories;
 import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.ranking.SuspectedSwitches;
@@ -32,6 +33,7 @@ final class ExactTimers {
         GossipExchange.timers(step, add);
         PeerPathProbe.timers(step, add);
         SuspectedSwitches.timers(step, add);
+        LinkFaults.timers(step, add);
         NodeHistories.timers(step, add);
         VipFailover.timers(step, add);
         PrimaryLease.timers(step, add);

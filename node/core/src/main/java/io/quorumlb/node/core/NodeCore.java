@@ -7,7 +7,6 @@ import io.quorumlb.node.core.departure.AnnouncedRestart;
 import io.quorumlb.node.core.departure.PlannedStop;
 import io.quorumlb.node.core.discovery.DnsDiscovery;
 import io.quorumlb.node.core.forwarding.RouteAnnouncement;
-import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.gossip.GossipExchange;
 import io.quorumlb.node.core.health.ProbeResults;
 import io.quorumlb.node.core.health.ProbeScheduler;
@@ -49,7 +48,6 @@ import io.quorumlb.node.core.takeover.ProbeRounds;
 import io.quorumlb.node.core.takeover.StandaloneMode;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.node.core.vip.AddressConflicts;
-import io.quorumlb.node.core.vip.VipFailover;
 import io.quorumlb.node.core.webhook.StatusEvents;
 import io.quorumlb.node.core.webhook.WebhookDelivery;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
@@ -248,10 +246,7 @@ public final class NodeCore {
 
     private static void onPeerPathProbed(StepContext step, NodeId node, boolean responded) {
         SuspectedSwitches.onProbeResult(step, node, responded);
-        if (PeerPathProbe.onProbeResult(step, node, responded)) {
-            GatewayAssignment.checkAtOnce(step);
-            VipFailover.checkAtOnce(step);
-        }
+        PeerPathProbe.onProbeResult(step, node, responded);
     }
 
     private static void onProposalFinished(StepContext step, Command command, ProposeOutcome outcome) {

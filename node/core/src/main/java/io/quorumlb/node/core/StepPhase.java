@@ -48,6 +48,7 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.takeover.EmergencyTables;
 import io.quorumlb.node.core.takeover.ProvisionalTakeover;
 import io.quorumlb.node.core.takeover.StandaloneMode;
+import io.quorumlb.node.core.takeover.Succession;
 import io.quorumlb.node.core.vip.AddressConflicts;
 import io.quorumlb.node.core.vip.VipFailover;
 import io.quorumlb.node.core.vip.VipVerification;
@@ -141,6 +142,7 @@ enum StepPhase {
             Task.onForwarder("provisional takeover", ProvisionalTakeover::tick),
             Task.onForwarder("emergency tables", EmergencyTables::tick),
             Task.onForwarder("gateway announcement", GatewayArp::tick),
+            Task.onForwarder("succession", Succession::tick),
             Task.onForwarder("address conflict detection", AddressConflicts::tick),
             Task.onForwarder("VIP claims", VipClaims::tick),
             Task.onForwarder("route announcement", RouteAnnouncement::tick),

@@ -33,7 +33,7 @@ final class StepScheduler {
     /** Longer than the retry delays of the tasks. */
     private static final Duration ACTIVE_FOR = Duration.ofMillis(1100);
 
-    /** Longer than the grace periods and the failback delay that a change may start. */
+    /** Longer than the grace periods and the first hold-down that a change may start. */
     private static final Duration QUIET_AFTER = Duration.ofSeconds(12);
 
     private static final Duration SLACK_MAX = Duration.ofMillis(250);

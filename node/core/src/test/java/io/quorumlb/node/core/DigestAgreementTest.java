@@ -13,6 +13,7 @@ import io.quorumlb.maglev.Digest;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
@@ -156,6 +157,7 @@ class DigestAgreementTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 Duration.ZERO,
+                GossipState.PERIOD,
                 UnknownBytes.NONE);
         var whole = new RecordDelta(
                 owner,

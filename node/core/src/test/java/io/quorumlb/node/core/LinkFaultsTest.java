@@ -16,6 +16,7 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.network.state.LinkFault;
+import io.quorumlb.node.core.ranking.state.HoldDown;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;
@@ -189,7 +190,7 @@ class LinkFaultsTest {
 
         heal();
 
-        sim.until(() -> !sim.node(N3).wanted(NodeEffect.PullTable.class).isEmpty(), LONG);
+        sim.until(() -> !sim.node(N3).wanted(NodeEffect.PullTable.class).isEmpty(), LONG.plus(HoldDown.FIRST));
     }
 
     private long requestsFor(IpAddress... hosts) {

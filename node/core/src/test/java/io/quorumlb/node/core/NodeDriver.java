@@ -121,8 +121,6 @@ public final class NodeDriver {
 
     private final List<Later> later = new ArrayList<>();
 
-    private static final Duration CHECK_TIMEOUT = Duration.ofMillis(300);
-
     /** With more pools, a full computation after each step would dominate tests and benchmarks. */
     private static final int CHECKED_POOLS_MAX = 30;
 
@@ -289,9 +287,9 @@ public final class NodeDriver {
             case NodeEffect.SendEchoes round -> echoes.apply(round).ifPresent(this::deliver);
             case NodeEffect.ProbePeerPath _
             when error.isPresent() -> deliver(new NodeEvent.PeerProbeNotSent(error.get()));
-            case NodeEffect.ProbePeerPath(var node, var _, var _, var _) ->
+            case NodeEffect.ProbePeerPath(var node, var _, var _, var _, var timeout) ->
                 later.add(new Later(
-                        now.plus(pathAnswers.test(node) ? Duration.ofMillis(2) : CHECK_TIMEOUT),
+                        now.plus(pathAnswers.test(node) ? Duration.ofMillis(2) : timeout),
                         new NodeEvent.PeerPathProbed(node, pathAnswers.test(node))));
             case NodeEffect.ReadNetwork _ -> deliver(new NodeEvent.NetworkRead(network));
             case NodeEffect.ResolveNeighbours(var questions)

@@ -144,13 +144,13 @@ class NodeSourceNatRulesTest {
     }
 
     @Test
-    void deadLeaderIsFailedBeforeTheNextElection() {
+    void deadLeaderIsFailedWithoutAnElectionOnceItCannotHavePaused() {
         cluster.kill(N1);
         sim.log.loseLeader();
 
         Duration took = sim.until(() -> rules(N2).peers().get("n1") == FAILED, LIMIT);
 
-        assertTrue(took.compareTo(Duration.ofSeconds(2)) < 0, took::toString);
+        assertTrue(took.toMillis() >= 2_500 && took.toMillis() <= 3_200, took::toString);
     }
 
     @Test

@@ -163,11 +163,12 @@ class StepSchedulerTest {
     }
 
     @Test
-    void deadNodeIsFailedOverWithItsThirdProbeTimeout() {
+    void deadNodeIsFailedOverWhenItsProbesHaveTimedOut() {
         cluster.node(N3).frozen = true;
         cluster.nodes().forEach(node -> node.pathAnswers = _ -> false);
         millisUntil(() -> leader.state().gateways().paths().containsKey(N3));
-        assertEquals(500, millisUntil(() -> !cluster.log.state().movedGateways().isEmpty()));
+        long took = millisUntil(() -> !cluster.log.state().movedGateways().isEmpty());
+        assertTrue(took >= 250 && took <= 300, took + " ms");
     }
 
     @Test

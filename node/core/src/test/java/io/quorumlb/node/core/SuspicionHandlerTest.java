@@ -10,6 +10,7 @@ import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
@@ -198,6 +199,7 @@ class SuspicionHandlerTest {
                 last.bounds(),
                 last.peers(),
                 last.readBackAge(),
+                GossipState.PERIOD,
                 UnknownBytes.NONE);
         var delta = new RecordDelta(
                 ClusterFixture.N3, known.incarnation(), known.version(), version, version, List.of(entry));

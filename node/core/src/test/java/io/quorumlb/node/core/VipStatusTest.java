@@ -38,7 +38,20 @@ class VipStatusTest {
     private final SimCluster sim = cluster.sim;
 
     @Test
-    void serviceIsDownWhileItsOwnerIsDeadAndNoLeaderCanMoveIt() {
+    void aSuccessorServesWhileTheOwnerIsDeadAndNoLeaderCanMoveIt() {
+        sim.log.loseLeader();
+        cluster.kill(N3);
+
+        sim.run(Duration.ofSeconds(4));
+
+        ServiceHealth service = cluster.service(N2, OF_N3);
+        assertEquals(ServiceHealth.State.DEGRADED, service.state());
+        assertTrue(service.reasons().toString().contains("answers provisionally"), service.reasons()::toString);
+    }
+
+    @Test
+    void withoutATakeoverTheServiceIsDownMeanwhile() {
+        sim.log.operator(new Command.SetProvisionalTakeover(false));
         assertEquals(ServiceHealth.State.SERVING, cluster.service(N2, OF_N3).state());
         sim.log.loseLeader();
         cluster.kill(N3);
@@ -47,10 +60,9 @@ class VipStatusTest {
 
         ServiceHealth down = cluster.service(N2, OF_N3);
         assertEquals(ServiceHealth.State.DOWN, down.state());
-        // This cluster's network responds to no probe of a takeover.
         assertEquals(
-                List.of("VIP 10.30.0.53: its owner n3 is unreachable, and there is no leader; n2 has not seen n3"
-                        + " respond since its start or last pause; if the other nodes are down, run"
+                List.of("VIP 10.30.0.53: its owner n3 is unreachable, and there is no leader; n2 has provisional"
+                        + " takeover turned off; if the other nodes are down, run"
                         + " 'lbctl node serve-alone n2' there"),
                 down.reasons());
         assertEquals(ServiceHealth.State.DEGRADED, cluster.service(N2, OF_N1).state());

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -207,8 +208,9 @@ class VipYieldTest {
                                         sim.node(N1).state().network().view())
                                 .getOrDefault("p3", OF_N1),
                         IpAddress.parse("10.30.0.253"),
-                        Optional.of(new NodeEffect.ProbePeerPath.Echo("p3", cluster.mac(N1), cluster.mac(N3))))),
-                Set.copyOf(probes));
+                        Optional.of(new NodeEffect.ProbePeerPath.Echo("p3", cluster.mac(N1), cluster.mac(N3))),
+                        Duration.ZERO)),
+                probes.stream().map(probe -> probe.withTimeout(Duration.ZERO)).collect(Collectors.toSet()));
         assertEquals(N3, cluster.owner(OF_N3).node());
     }
 }

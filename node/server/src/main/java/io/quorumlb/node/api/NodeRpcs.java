@@ -83,6 +83,7 @@ record NodeRpcs(
         rpcs.dryRun(ControlServiceGrpc.getTransferLeadershipMethod(), leadershipTransfer::dryRun);
         rpcs.unary(ControlServiceGrpc.getServeAloneMethod(), this::serveAlone);
         rpcs.write(ControlServiceGrpc.getSetProvisionalTakeoverMethod(), Commands::of);
+        rpcs.write(ControlServiceGrpc.getSetFailoverTimeMethod(), Commands::of);
         rpcs.read(
                 ControlServiceGrpc.getListVipsMethod(),
                 request -> VipListing.list(watch.current(), request, rpcs.now()));

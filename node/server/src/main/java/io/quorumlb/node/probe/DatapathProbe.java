@@ -10,7 +10,6 @@ import io.quorumlb.ovs.packet.EchoRequest;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -19,8 +18,6 @@ import java.util.function.Function;
 public final class DatapathProbe {
     /** The discard port, normally closed; a reset is as good a response as a handshake. */
     private static final int CLOSED_PORT = 9;
-
-    private static final Duration TIMEOUT = Duration.ofMillis(300);
 
     private final AtomicInteger tokens = new AtomicInteger();
     private final Function<IpAddress, ProbeAttempt<Boolean>> neighbours;
@@ -35,8 +32,8 @@ public final class DatapathProbe {
     }
 
     /**
-     * Returns true if the other node responds within 300 ms: its switch with an echo reply, or its kernel by accepting
-     * or rejecting a connection. Blocks for about that long.
+     * Returns true if the other node responds in time: its switch with an echo reply, or its kernel by accepting
+     * or rejecting a connection. Blocks for at most that long.
      *
      * <p>Never throws: any other outcome counts as no response.
      */
@@ -50,7 +47,11 @@ public final class DatapathProbe {
         var result = new CompletableFuture<ProbeAttempt<Boolean>>();
         Thread.ofPlatform().name("datapath-probe").daemon().start(() -> {
             try {
-                result.complete(new ProbeAttempt.Sent<>(EchoProbe.responds(echo.interfaceName(), request, TIMEOUT)));
+                EchoProbe.send(
+                        echo.interfaceName(),
+                        request,
+                        probe.timeout(),
+                        replied -> result.complete(new ProbeAttempt.Sent<>(replied)));
             } catch (LinuxException e) {
                 result.complete(new ProbeAttempt.NotSent<>("cannot probe node %s on %s: %s"
                         .formatted(probe.node(), echo.interfaceName(), e.getMessage())));
@@ -62,7 +63,7 @@ public final class DatapathProbe {
     }
 
     private ProbeAttempt<Boolean> connect(NodeEffect.ProbePeerPath request) {
-        Deadline deadline = Deadline.startingNow(TIMEOUT);
+        Deadline deadline = Deadline.startingNow(request.timeout());
         try {
             TcpConnector.probeHalfOpen(request.source(), new MemberKey(request.target(), CLOSED_PORT), deadline);
             return new ProbeAttempt.Sent<>(true);

@@ -24,6 +24,7 @@ import io.quorumlb.node.core.sourcenat.NodeSourceNatRules;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.doctor.ConnectionTableFindings;
 import io.quorumlb.node.doctor.Doctor;
 import io.quorumlb.node.doctor.KernelLimitFindings;
@@ -126,7 +127,12 @@ final class Forwarder {
                                             reconciler.pollFaster();
                                             controller.deliver(new NodeEvent.SwitchLost(reason));
                                         },
-                                        silence -> controller.deliver(new NodeEvent.SwitchSilenceChanged(silence))),
+                                        silence -> controller.deliver(new NodeEvent.SwitchSilenceChanged(silence)),
+                                        () -> new TrafficTimers(controller
+                                                        .state()
+                                                        .cluster()
+                                                        .failoverTime())
+                                                .round()),
                                 () -> controller.state().intent())
                         .beforeInstall(() -> {
                             reconciler.beforeInstall();

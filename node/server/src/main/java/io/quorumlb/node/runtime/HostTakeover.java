@@ -10,7 +10,6 @@ import io.quorumlb.ovs.install.Datapath;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.neighbour.ProvisionalResponder;
 import io.quorumlb.ovs.neighbour.RoutedEchoSender;
-import io.quorumlb.ovs.packet.EchoBurst;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -50,7 +49,7 @@ final class HostTakeover implements TakeoverPort, AutoCloseable {
             return Optional.of(new NodeEvent.RoutedEchoesFinished(
                     round.round(),
                     round.segment(),
-                    RoutedEchoSender.send(name, round.introductions(), round.echoes(), EchoBurst.TIMEOUT)));
+                    RoutedEchoSender.send(name, round.introductions(), round.echoes(), round.timeout())));
         } catch (LinuxException e) {
             LOG.debug("echo requests through the router on {} not sent: {}", name, e.getMessage());
             return Optional.empty();

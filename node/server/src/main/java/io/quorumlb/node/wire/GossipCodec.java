@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
@@ -48,6 +49,7 @@ public final class GossipCodec {
                 .setSequence(heartbeat.sequence())
                 .setVersion(heartbeat.version())
                 .setAgeMillis(WireField.millis(heartbeat.age()))
+                .setNextMillis(heartbeat.next().equals(GossipState.PERIOD) ? 0 : WireField.millis(heartbeat.next()))
                 .setReadBackAgeMillis(WireField.millis(heartbeat.readBackAge()));
         heartbeat
                 .bounds()
@@ -80,6 +82,7 @@ public final class GossipCodec {
                 bounds,
                 ReportCodec.peers("beat.peers.node", peers),
                 WireField.duration(message.getReadBackAgeMillis()),
+                message.getNextMillis() == 0 ? GossipState.PERIOD : WireField.duration(message.getNextMillis()),
                 UnknownBytes.of(message.getUnknownFields().toByteArray()));
     }
 

@@ -49,6 +49,7 @@ const TEXTS = {
   vip: ({ address, owner }) => (owner ? `${owner} owns VIP ${address}` : `VIP ${address} no longer has an owner`),
   slotFunction: (chosen) => `slot function set to ${enumLabel(chosen, 'SLOT_FUNCTION_')}`,
   provisionalTakeover: (enabled) => `provisional takeover turned ${enabled ? 'on' : 'off'}`,
+  failoverTimeMillis: (millis) => `failover time set to ${millis} ms`,
   featureLevel: (level) => `feature level ${level}`,
   timers: ({ pool, member, timers }) => `${pool}/${member}: ${describeTimers(timers)}`,
 };

@@ -44,6 +44,7 @@ import io.quorumlb.proto.v1.MemberStatus;
 import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
 import io.quorumlb.proto.v1.PoolGuards;
+import io.quorumlb.proto.v1.SetFailoverTimeRequest;
 import io.quorumlb.proto.v1.SetMemberCeilingRequest;
 import io.quorumlb.proto.v1.SetMemberWeightRequest;
 import io.quorumlb.proto.v1.SetPoolGuardsRequest;
@@ -84,6 +85,23 @@ class ControlEndpointTest {
     @AfterEach
     void close() {
         node.close();
+    }
+
+    @Test
+    void theFailoverTimeCanBeSetWithinItsRange() {
+        var status = GetClusterStatusRequest.getDefaultInstance();
+        var request = SetFailoverTimeRequest.newBuilder();
+        assertEquals(600, api.getClusterStatus(status).getFailoverTimeMillis());
+        for (int millis : List.of(0, 99, 2_001, -1)) {
+            var error = assertThrows(
+                    StatusRuntimeException.class,
+                    () -> api.setFailoverTime(
+                            request.setFailoverTimeMillis(millis).build()));
+            assertEquals(Status.Code.INVALID_ARGUMENT, error.getStatus().getCode());
+            assertTrue(error.getMessage().contains("failover_time"), error::getMessage);
+        }
+        var _ = api.setFailoverTime(request.setFailoverTimeMillis(2_000).build());
+        assertEquals(2_000, api.getClusterStatus(status).getFailoverTimeMillis());
     }
 
     @Test

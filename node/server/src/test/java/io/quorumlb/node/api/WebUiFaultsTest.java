@@ -9,6 +9,7 @@ import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
@@ -215,6 +216,7 @@ class WebUiFaultsTest extends WebUiFixture {
                         new TreeMap<>(),
                         new TreeMap<>(),
                         Duration.ZERO,
+                        GossipState.PERIOD,
                         UnknownBytes.NONE)),
                 List.of(new RecordDelta(StandaloneNode.N2, 1, 0, 1, 1, List.of(entry))),
                 List.of(),

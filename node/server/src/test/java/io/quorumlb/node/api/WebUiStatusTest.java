@@ -11,6 +11,7 @@ import io.quorumlb.consensus.pool.Suspicion;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
@@ -243,6 +244,7 @@ class WebUiStatusTest extends WebUiFixture {
                 bounds,
                 new TreeMap<>(),
                 Duration.ZERO,
+                GossipState.PERIOD,
                 UnknownBytes.NONE);
         return new GossipMessage(
                 List.of(beat),

@@ -151,6 +151,7 @@ class WriteRetryTest {
         write("SetSlotFunction", "slot_function: SLOT_FUNCTION_MULTIPATH");
         write("SetProvisionalTakeover", "enabled: false");
         write("RecordBackup", "");
+        write("SetFailoverTime", "failover_time_millis: 2000");
         write("DeleteListener", "name: 'shop'");
         write("DeleteLoadBalancer", "name: 'shop'");
         write("CreatePrefixList", "prefix_list { name: 'office' prefixes: '192.0.2.0/24' }");

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Runs one probe per argument and prints one result line for each. A probe is {@code tcp}, {@code http}, {@code icmp}, {@code udp} or
@@ -78,7 +79,8 @@ final class ProbeRunner {
                         port);
             case "path" ->
                 new DatapathProbe(ProbeRunner::has)
-                        .probe(new NodeEffect.ProbePeerPath(new NodeId("n2"), source, target))
+                        .probe(new NodeEffect.ProbePeerPath(
+                                new NodeId("n2"), source, target, Optional.empty(), Duration.ofMillis(300)))
                         .toString();
             default -> throw new IllegalArgumentException(question);
         };

@@ -215,7 +215,8 @@ class EffectPerformerTest {
             performer.accept(new NodeEffect.ReadBarrier());
             assertEquals(new NodeEvent.BarrierFinished(false), next());
             IpAddress address = IpAddress.parse("10.20.0.11");
-            performer.accept(new NodeEffect.ProbePeerPath(new NodeId("n2"), address, address));
+            performer.accept(new NodeEffect.ProbePeerPath(
+                    new NodeId("n2"), address, address, Optional.empty(), Duration.ofMillis(300)));
             assertInstanceOf(NodeEvent.PeerProbeNotSent.class, next());
             performer.accept(new NodeEffect.ResolveNeighbours(List.of()));
             assertInstanceOf(NodeEvent.NeighbourRequestsNotSent.class, next());

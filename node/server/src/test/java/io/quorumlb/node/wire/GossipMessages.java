@@ -14,6 +14,7 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
@@ -72,6 +73,7 @@ public final class GossipMessages {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 Duration.ZERO,
+                GossipState.PERIOD,
                 UnknownBytes.NONE);
     }
 
@@ -147,6 +149,7 @@ public final class GossipMessages {
                 bounds,
                 peers(random),
                 millis(random),
+                GossipState.PERIOD,
                 UnknownBytes.NONE);
     }
 

@@ -83,8 +83,7 @@ final class StateOwners {
         owners("StatusEvents").write("setStatusObservation");
         owners("WebhookDelivery").write("setWebhookAttempts");
         owners("GatewayAssignment").write("setNextGatewayCheck");
-        owners("GatewayAssignment", "NodeHistories").write("setStability");
-        owners("GatewayFailback").write("setGatewayFailbackDelays");
+        owners("GatewayAssignment", "NodeHistories", "HoldDowns").write("setStability");
         owners("VipFailover").write("setVipFailover");
 
         // The switch.

@@ -146,10 +146,16 @@ final class AdvertisementSchedule {
                 ? budget.nextRoom(step, each.address().family())
                 : step.now;
         if (step.now.reached(due) && step.now.reached(room)) {
-            List<AddressFrame> frames = stage.form().frames(step, each.port(), each.address());
-            framesByPort
-                    .computeIfAbsent(each.port().number(), _ -> new ArrayList<>())
-                    .addAll(frames);
+            // A successor has sent the first one before the commit.
+            List<AddressFrame> frames =
+                    sequence.sent() == 0 && step.takeover().succeeded().containsKey(each.address())
+                            ? List.of()
+                            : stage.form().frames(step, each.port(), each.address());
+            if (!frames.isEmpty()) {
+                framesByPort
+                        .computeIfAbsent(each.port().number(), _ -> new ArrayList<>())
+                        .addAll(frames);
+            }
             if (paced) {
                 ArpBudget.spend(step, frames);
             }

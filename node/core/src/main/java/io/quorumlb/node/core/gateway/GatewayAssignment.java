@@ -1,24 +1,30 @@
 package io.quorumlb.node.core.gateway;
 
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
+import io.quorumlb.node.core.ranking.HoldDowns;
 import io.quorumlb.node.core.ranking.NodeHistories;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.ranking.state.NodeStability;
 import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
+import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Proposes the {@link GatewayPlan} on the leader, and keeps the nodes' histories on every node. */
 public final class GatewayAssignment {
@@ -26,7 +32,7 @@ public final class GatewayAssignment {
 
     private GatewayAssignment() {}
 
-    /** Restarts the failback delay of a node whose gateways moved away, however short its failure was. */
+    /** Restarts the steady time of a node whose gateways moved away, and ends the hold-downs of one that has returned. */
     public static void onLogAdvanced(StepContext step, ClusterState old, ClusterState cluster) {
         SortedMap<NodeId, NodeStability> stability =
                 new TreeMap<>(step.gateways().stability());
@@ -39,12 +45,30 @@ public final class GatewayAssignment {
                 .filter(node -> !old.handovers().failedNodes().contains(node))
                 .forEach(node -> stability.computeIfPresent(node, (_, history) -> history.unsteady()));
         step.setStability(stability);
-        GatewayFailback.onLogAdvanced(step, old, cluster);
+        Stream.concat(
+                        old.outOfService().keySet().stream().filter(cluster::inService),
+                        old.movedGateways().keySet().stream()
+                                .filter(gateway -> !cluster.movedGateways().containsKey(gateway))
+                                .map(GatewayId::home))
+                .forEach(node -> HoldDowns.skip(step, node));
     }
 
-    /** Makes the next check due, because a failover would wait for it. */
-    public static void checkAtOnce(StepContext step) {
-        step.setNextGatewayCheck(CheckTimer.at(step.now));
+    /** Returns the command with which an operator ends a node's hold-down; empty if that holds nothing back. */
+    public static Optional<Command> skipHoldDown(NodeState state, NodeId node, MonotonicTime now) {
+        NodeRanking ranking = NodeRanking.of(state, now).forOperator().forGateways();
+        String reason = "an operator has ended the hold-down of " + node;
+        if (!state.cluster().inService(node)) {
+            return Optional.<Command>of(new Command.SetService(node, Service.IN, reason, new TreeSet<>()))
+                    .filter(_ -> state.cluster().nodes().maintenance(node).isEmpty()
+                            && ranking.isHeldDown(node, _ -> true)
+                            && ranking.rank(node).inService().fitness() == Fitness.FIT);
+        }
+        SortedMap<GatewayId, NodeId> before = state.cluster().movedGateways();
+        SortedMap<GatewayId, NodeId> planned =
+                GatewayPlan.next(state.cluster(), ranking, home -> home.equals(node) && ranking.isSettled(node));
+        SortedMap<GatewayId, NodeId> next = new TreeMap<>(before);
+        next.keySet().removeIf(gateway -> gateway.home().equals(node) && !planned.containsKey(gateway));
+        return next.equals(before) ? Optional.empty() : Optional.of(new Command.AssignGateways(before, next, reason));
     }
 
     public static void tick(StepContext step) {
@@ -59,7 +83,6 @@ public final class GatewayAssignment {
         }
         step.setNextGatewayCheck(new CheckTimer(step.now.plus(PERIOD), false));
         NodeHistories.update(step);
-        GatewayFailback.tick(step);
         Proposals.releaseFinished(
                 step,
                 ProposalTopic.GATEWAYS,
@@ -71,11 +94,10 @@ public final class GatewayAssignment {
     }
 
     private static void assign(StepContext step) {
-        NodeRanking ranking = NodeRanking.forGateways(step);
+        NodeRanking ranking = NodeRanking.of(step).forGateways();
         recordFailuresWithoutGateways(step, ranking);
         SortedMap<GatewayId, NodeId> before = step.log().cluster().movedGateways();
-        SortedMap<GatewayId, NodeId> next =
-                GatewayPlan.next(step.log().cluster(), ranking, node -> GatewayFailback.isOver(step, node));
+        SortedMap<GatewayId, NodeId> next = GatewayPlan.next(step.log().cluster(), ranking, ranking::isRecovered);
         if (!next.equals(before)) {
             List<String> reasons = ranking.forwarders().stream()
                     .filter(node -> ranking.confirmedRank(node).fitness() != Fitness.FIT)

@@ -4,43 +4,61 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.ranking.Rank;
 import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.report.state.NodeFault.Kind;
 import io.quorumlb.node.core.report.state.NodeFault.Scope;
+import io.quorumlb.node.core.state.StepContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Computes gateway ownership as a pure function. The gateways of a faulty node are spread evenly over the best of the
- * others, and return once their preferred owner has settled and its {@linkplain GatewayFailback delay} is over.
+ * others, and return once their preferred owner has recovered.
  */
-final class GatewayPlan {
+public final class GatewayPlan {
     private final ClusterState state;
     private final NodeRanking ranking;
-    private final Predicate<NodeId> delayIsOver;
+    private final Predicate<NodeId> mayReturn;
     private final SortedMap<GatewayId, NodeId> moved;
 
-    private GatewayPlan(ClusterState state, NodeRanking ranking, Predicate<NodeId> delayIsOver) {
+    private GatewayPlan(ClusterState state, NodeRanking ranking, Predicate<NodeId> mayReturn) {
         this.state = state;
         this.ranking = ranking;
-        this.delayIsOver = delayIsOver;
+        this.mayReturn = mayReturn;
         this.moved = new TreeMap<>(state.movedGateways());
     }
 
     /** Returns the gateways that should not be on their preferred owner, with their owners. */
-    static SortedMap<GatewayId, NodeId> next(ClusterState state, NodeRanking ranking, Predicate<NodeId> delayIsOver) {
-        var plan = new GatewayPlan(state, ranking, delayIsOver);
+    static SortedMap<GatewayId, NodeId> next(ClusterState state, NodeRanking ranking, Predicate<NodeId> mayReturn) {
+        var plan = new GatewayPlan(state, ranking, mayReturn);
         state.gateways().forEach(plan::place);
         return plan.moved;
+    }
+
+    /** Returns the nodes to which a leader would move the gateway and source addresses of dead nodes. */
+    public static SortedMap<IpAddress, NodeId> successors(StepContext step, SortedSet<NodeId> dead) {
+        ClusterState state = step.log().cluster();
+        var plan = new GatewayPlan(state, NodeRanking.withoutLeader(step).forGateways(), _ -> false);
+        SortedMap<IpAddress, NodeId> successors = new TreeMap<>();
+        for (GatewayId gateway : state.gateways()) {
+            if (dead.contains(state.ownerOf(gateway))) {
+                plan.place(gateway);
+                state.addressesOf(gateway).forEach(address -> successors.put(address, plan.owner(gateway)));
+            }
+        }
+        successors.values().removeIf(dead::contains);
+        return successors;
     }
 
     private void place(GatewayId gateway) {
@@ -57,8 +75,7 @@ final class GatewayPlan {
         Rank home = ranking.rank(gateway.home());
         return home.obstacle().isEmpty()
                 && !against(home, owner).isBetterThan(home)
-                && ((ranking.isSettled(gateway.home()) && delayIsOver.test(gateway.home()))
-                        || (owner.obstacle().isEmpty() && owner.hasFaultBeyond(home)));
+                && (mayReturn.test(gateway.home()) || (owner.obstacle().isEmpty() && owner.hasFaultBeyond(home)));
     }
 
     private void assign(GatewayId gateway, NodeId owner) {
@@ -70,7 +87,7 @@ final class GatewayPlan {
     }
 
     /**
-     * Returns the best of the better nodes, and among equals the one with the fewest gateways, first in this segment and
+     * Returns the best of the better nodes, and among equals the provisional holder, or the one with the fewest gateways, first in this segment and
      * then overall. Ties go to the next node after the preferred owner.
      */
     private Optional<NodeId> failoverOwner(GatewayId gateway, Rank owner) {
@@ -83,6 +100,8 @@ final class GatewayPlan {
         return ring.stream()
                 .filter(node -> ranking.justifiesMove(owner, node, against(owner, ranking.rank(node))))
                 .min(Comparator.comparing((NodeId node) -> ranking.rank(node), Rank.BEST_FIRST)
+                        .thenComparing(node ->
+                                state.addressesOf(gateway).stream().noneMatch(address -> ranking.holds(node, address)))
                         .thenComparing(node -> ranking.lacksConnections(node, gateway.home()))
                         .thenComparingLong(node -> load(node, gateway.segmentId()))
                         .thenComparingLong(this::load)

@@ -243,7 +243,9 @@ public final class GossipExchange {
     public static void tick(StepContext step) {
         boolean heartbeatDue = step.now.reached(step.gossip().nextHeartbeat());
         boolean changed = step.dirty() || step.reportChanged() || isProgressDue(step);
-        if (!heartbeatDue
+        boolean promised =
+                heartbeatDue || nextHeartbeat(step).filter(step.now::reached).isPresent();
+        if (!promised
                 && !changed
                 && step.peerRequests().isEmpty()
                 && step.missingRecords().isEmpty()
@@ -251,9 +253,9 @@ public final class GossipExchange {
             return;
         }
         SortedMap<NodeId, GossipMessageBuilder> messages = new TreeMap<>();
-        if (changed || heartbeatDue) {
+        if (changed || promised) {
             OwnRecord own = RecordPublisher.next(step.state(), step.now, heartbeatDue);
-            if (heartbeatDue || !withhold(step, own)) {
+            if (promised || !withhold(step, own)) {
                 publish(step, own, messages, heartbeatDue);
             }
         }
@@ -262,8 +264,13 @@ public final class GossipExchange {
         messages.forEach((peer, builder) -> builder.send());
     }
 
-    /** Reports the times at which withheld progress is published and missing entries are requested. */
+    private static Optional<MonotonicTime> nextHeartbeat(StepContext step) {
+        return step.gossip().own().heartbeat().map(ReceivedHeartbeat::nextDue);
+    }
+
+    /** Reports the times of the next heartbeat, of withheld progress, and of the requests for missing entries. */
     public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
+        nextHeartbeat(step).ifPresent(timer);
         step.gossip().publishAt().ifPresent(timer);
         for (PeerRecord held : step.gossip().peers().values()) {
             if (held.isBehind()) {

@@ -11,6 +11,7 @@ import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
+import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.OwnRecord;
 import io.quorumlb.node.core.gossip.state.ReceivedHeartbeat;
@@ -25,9 +26,12 @@ import io.quorumlb.node.core.report.state.HandshakeReport;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.time.MonotonicTime;
+import io.quorumlb.node.core.time.PhasedSchedule;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -136,6 +140,7 @@ final class RecordPublisher {
                 bounds,
                 peerAges(report),
                 report.datapath().readBackAge(),
+                untilNextHeartbeat(),
                 UnknownBytes.NONE);
         return new OwnRecord(
                 content,
@@ -149,6 +154,15 @@ final class RecordPublisher {
                 stale.isEmpty() ? last.boundsAt() : now,
                 scanTimes(stale),
                 Optional.of(new ReceivedHeartbeat(heartbeat, now)));
+    }
+
+    /** The peers of a forwarder wait for this time, so it sends further heartbeats between the periodic ones. */
+    private Duration untilNextHeartbeat() {
+        Duration periodic = PhasedSchedule.next(now, state.settings().self().value(), GossipState.PERIOD)
+                .since(now);
+        Duration interval = new TrafficTimers(state.cluster().failoverTime())
+                .heartbeat(state.counters().underTraffic());
+        return state.settings().isWitness() ? periodic : Collections.min(List.of(periodic, interval));
     }
 
     /** Only the leader lists the spokes. Every node receives every heartbeat, so full lists would grow as nodes cubed. */

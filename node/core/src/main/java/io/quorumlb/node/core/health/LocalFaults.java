@@ -34,6 +34,7 @@ import io.quorumlb.node.core.report.state.NodeFault.Scope;
 import io.quorumlb.node.core.report.state.PoolReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import java.time.Duration;
@@ -51,7 +52,7 @@ final class LocalFaults {
     /** A dead member leaves its pool sooner, so its failure adds nothing to the node's report. */
     private static final Duration REPORT_DELAY = Duration.ofSeconds(1);
 
-    private static final Duration GRACE_MIN = Duration.ofSeconds(3);
+    private static final Duration GRACE_MIN = TrafficTimers.GRACE;
     /** One node may see a member change up to one interval later than another. */
     private static final int GRACE_INTERVALS = 2;
 
@@ -79,7 +80,7 @@ final class LocalFaults {
         this.state = step.state();
     }
 
-    /** Records the present faults, and those that are still reported after their end. */
+    /** Records the present faults. */
     static void check(StepContext step) {
         var faults = new LocalFaults(step);
         faults.checkSwitch();
@@ -88,34 +89,18 @@ final class LocalFaults {
         for (Pool pool : suspectPools(faults.state)) {
             step.log().cluster().generation(pool.id()).ifPresent(generation -> faults.checkPool(pool, generation));
         }
-        step.service().faults().forEach((kind, timer) -> {
-            if (timer.reportedUntil().filter(until -> !step.now.reached(until)).isPresent()) {
-                faults.found.putIfAbsent(
-                        kind,
-                        new FaultTimer(
-                                new NodeFault(kind, false, timer.fault().reason()),
-                                Optional.empty(),
-                                timer.reportedUntil()));
-            }
-        });
         step.setService(
                 step.service().with().faults(faults.found).missed(faults.missed).build());
     }
 
     private void add(Kind kind, Duration grace, String reason) {
-        add(kind, step.now.reached(since(kind).orElse(step.now).plus(grace)), grace, reason);
+        add(kind, step.now.reached(since(kind).orElse(step.now).plus(grace)), reason);
     }
 
-    /** A confirmed fault is still reported for the grace period after its end. */
-    private void add(Kind kind, boolean confirmed, Duration grace, String reason) {
+    private void add(Kind kind, boolean confirmed, String reason) {
         MonotonicTime since = since(kind).orElse(step.now);
-        Optional<MonotonicTime> until = confirmed
-                ? Optional.of(step.now.plus(grace))
-                : Optional.ofNullable(step.service().faults().get(kind))
-                        .flatMap(FaultTimer::reportedUntil)
-                        .or(() -> Optional.of(step.now).filter(now -> now.reached(since.plus(REPORT_DELAY))));
         var fault = new NodeFault(kind, confirmed, found.size() < REASONS_MAX ? reason : MANY);
-        found.putIfAbsent(kind, new FaultTimer(fault, Optional.of(since), until));
+        found.putIfAbsent(kind, new FaultTimer(fault, since, confirmed || step.now.reached(since.plus(REPORT_DELAY))));
     }
 
     /** {@link PathFaults} has timed the fault. */
@@ -126,12 +111,12 @@ final class LocalFaults {
                         found.size() < REASONS_MAX
                                 ? fault
                                 : new NodeFault(fault.kind(), fault.confirmed(), MANY, fault.share()),
-                        Optional.of(since(fault.kind()).orElse(step.now)),
-                        Optional.of(step.now)));
+                        since(fault.kind()).orElse(step.now),
+                        true));
     }
 
     private Optional<MonotonicTime> since(Kind kind) {
-        return Optional.ofNullable(step.service().faults().get(kind)).flatMap(FaultTimer::since);
+        return Optional.ofNullable(step.service().faults().get(kind)).map(FaultTimer::since);
     }
 
     private void checkSwitch() {
@@ -167,7 +152,7 @@ final class LocalFaults {
                         long lost = members.stream()
                                 .filter(member -> member.segmentId() == segment.id())
                                 .count();
-                        addLostMembers(pool, lost, lost, members.size(), Duration.ZERO, reason);
+                        addLostMembers(pool, lost, lost, members.size(), reason);
                     }
                 });
         }
@@ -196,7 +181,6 @@ final class LocalFaults {
                 down.size(),
                 confirmed,
                 eligible.size(),
-                grace,
                 "cannot reach %d of the %d eligible members of pool %s: %s%s"
                         .formatted(
                                 down.size(),
@@ -207,11 +191,11 @@ final class LocalFaults {
     }
 
     /** A node that has lost all members has both faults, which makes it worse than one that has lost some. */
-    private void addLostMembers(Pool pool, long lost, long confirmed, int all, Duration grace, String reason) {
+    private void addLostMembers(Pool pool, long lost, long confirmed, int all, String reason) {
         if (lost > 0) {
-            add(new Kind(Fitness.PARTIAL, Scope.POOL, pool.id()), confirmed > 0, grace, reason);
+            add(new Kind(Fitness.PARTIAL, Scope.POOL, pool.id()), confirmed > 0, reason);
             if (lost == all) {
-                add(new Kind(Fitness.BLOCKED, Scope.POOL, pool.id()), confirmed == all, grace, reason);
+                add(new Kind(Fitness.BLOCKED, Scope.POOL, pool.id()), confirmed == all, reason);
             }
         }
     }

@@ -2,12 +2,13 @@ package io.quorumlb.node.core.health;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.core.departure.state.StopState;
+import io.quorumlb.node.core.ranking.state.HoldDown;
+import io.quorumlb.node.core.ranking.state.NodeStability;
 import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.report.state.NodeFault.Scope;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
-import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Reports this node's {@link LocalFaults}, and asks to leave service while a confirmed one {@linkplain
@@ -25,9 +27,6 @@ public final class ServiceReadiness {
     private static final Duration PERIOD = Duration.ofMillis(200);
     /** A check may scan all members, so large clusters run it less often. The period stays far below the grace period. */
     private static final Duration PERIOD_PER_THOUSAND_MEMBERS = Duration.ofMillis(100);
-
-    /** The time for which a node must be healthy before it returns. It does not depend on any pool's checks. */
-    private static final Duration RECOVERY = Duration.ofSeconds(2);
 
     private ServiceReadiness() {}
 
@@ -78,7 +77,7 @@ public final class ServiceReadiness {
             step.setService(step.service().returned(false));
         }
         if (!in && step.service().wantsOut().isEmpty() && !step.service().returning()) {
-            // The previous process of this node left service. Only a fault needs a recovery period.
+            // The previous process of this node left service. Only a fault needs new probe results.
             String reason = step.log()
                     .cluster()
                     .outOfService()
@@ -99,16 +98,10 @@ public final class ServiceReadiness {
         if (step.service().wantsOut().isEmpty()) {
             confirmed.ifPresent(fault -> requestLeave(step, fault.reason()));
         }
-        boolean recovering = !step.service().wantsOut().isEmpty()
-                && causeToLeave(step, step.service().presentFaults()).isEmpty()
-                && LocalFaults.reachesAnyMember(step);
-        Optional<MonotonicTime> good =
-                recovering ? step.service().healthySince().or(() -> Optional.of(step.now)) : Optional.empty();
-        step.setService(step.service().withHealthySince(good));
-        // A node that has stayed in service needs no recovery period.
+        // A node that has stayed in service has no hold-down to wait for.
         boolean recovered = in
                 ? confirmed.isEmpty()
-                : good.filter(since -> step.now.reached(since.plus(RECOVERY))).isPresent();
+                : causeToLeave(step, withHoldDowns(step)).isEmpty() && LocalFaults.reachesAnyMember(step);
         if (recovered && !step.service().wantsOut().isEmpty()) {
             step.logEvent(
                     Severity.INFO,
@@ -117,6 +110,18 @@ public final class ServiceReadiness {
             step.setService(step.service().returned(!in));
             step.markDirty();
         }
+    }
+
+    /** Returns the present faults, and those that this node has reported and whose hold-down is running. */
+    private static List<NodeFault> withHoldDowns(StepContext step) {
+        NodeStability history =
+                step.gateways().stability().getOrDefault(step.settings().self(), NodeStability.NONE);
+        return Stream.concat(
+                        step.service().presentFaults().stream(),
+                        history.runningHoldDowns(step.now)
+                                .map(HoldDown::fault)
+                                .filter(fault -> fault.kind().scope() != Scope.NODE))
+                .toList();
     }
 
     private static void requestLeave(StepContext step, String reason) {

@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.network;
 
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.node.core.gossip.state.PeerRecord;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.install.state.SwitchState;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -9,20 +9,23 @@ import io.quorumlb.node.core.network.state.LinkCheck;
 import io.quorumlb.node.core.network.state.LinkChecks;
 import io.quorumlb.node.core.network.state.LinkFault;
 import io.quorumlb.node.core.network.state.LinkTarget;
+import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Detects the segments and routers that this node cannot reach, independently of the pools' health checks. One round
- * runs with each heartbeat.
+ * runs with each heartbeat. A router's first rounds are quicker, and make the peers test it too.
  *
  * <p>The responses to {@link NeighbourResolution} show that a link works, so this class sends ARP or ND requests only
  * when they are missing. Silence alone does not show who is at fault. It counts against this node only while a peer
@@ -38,7 +41,13 @@ public final class LinkFaults {
      */
     private static final Duration SHARED_LOSS_SKEW = Duration.ofMillis(3500);
 
-    private static final int MISSES_MIN = 3;
+    private static final int MISSES_MIN = 4;
+
+    /** The last of them only waits for the response to the sixth retry. */
+    private static final int QUICK_ROUNDS = 7;
+
+    /** The retries within which a peer learns of this node's silence, tests the router and reports the result. */
+    private static final int PEER_TEST_RETRIES = 4;
 
     /** About 3 s, which outlasts a bond's failover and the repair of tc filters. */
     private static final int DOWN_ROUNDS_MIN = 6;
@@ -81,11 +90,21 @@ public final class LinkFaults {
     }
 
     public static void tick(StepContext step) {
-        if (!step.now.reached(step.gossip().nextHeartbeat())) {
+        boolean periodic = step.now.reached(step.gossip().nextHeartbeat());
+        LinkChecks known = step.network().links();
+        List<NeighbourRequest> requests = new ArrayList<>();
+        LinkChecks next = (periodic ? currentChecks(step) : known).map(check -> {
+            LinkCheck checked = check.target().router().isPresent()
+                    ? checkRouter(step, check, periodic, requests)
+                    : periodic && isQuiet(step, check, QUIET_AFTER) ? quietRound(step, check, requests) : check;
+            return periodic || checked.lost() != check.lost() ? updateFault(step, checked) : checked;
+        });
+        if (next.equals(known)) {
             return;
         }
         List<LinkFault> before = of(step.state());
-        step.setLinkChecks(currentChecks(step).map(check -> updateFault(step, checkResponses(step, check))));
+        step.setLinkChecks(next);
+        step.markDirtyIf(!next.report().equals(known.report()));
         List<LinkFault> after = of(step.state());
         if (!after.equals(before)) {
             newReasons(before, after)
@@ -96,6 +115,14 @@ public final class LinkFaults {
                             Severity.INFO, "link-fault-ended", "a link fault has ended reason=\"%s\"", reason));
             step.markDirty();
         }
+    }
+
+    /** Reports the times of the routers' quick rounds. */
+    public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
+        step.network()
+                .links()
+                .all()
+                .forEach(check -> nextQuickRound(step, check).ifPresent(timer));
     }
 
     private static List<String> newReasons(List<LinkFault> known, List<LinkFault> faults) {
@@ -123,24 +150,86 @@ public final class LinkFaults {
                         .toList());
     }
 
+    /** The router of a segment may also be a next hop, and needs only one request. */
+    private static void send(StepContext step, List<NeighbourRequest> due, List<NeighbourRequest> sent) {
+        ArpBudget.send(
+                step, due.stream().filter(request -> !sent.contains(request)).toList());
+        sent.addAll(due);
+    }
+
+    private static boolean isQuiet(StepContext step, LinkCheck check, Duration time) {
+        return step.now.reached(check.respondedAt().plus(time));
+    }
+
+    /** Tests a router that is quiet here or for another peer. Its quiet rounds begin if the test gets no response. */
+    private static LinkCheck checkRouter(
+            StepContext step, LinkCheck known, boolean periodic, List<NeighbourRequest> requests) {
+        long doubts = step.gossip().peers().values().stream()
+                .filter(peer -> !LinkTargets.reaches(peer, known.target()).orElse(true))
+                .count();
+        LinkCheck check = known.withDoubts(doubts);
+        if (check.testedAt().isEmpty()) {
+            if (doubts <= known.doubts()
+                    && !isQuiet(
+                            step,
+                            check,
+                            TrafficTimers.of(step).routerQuiet(step.counters().underTraffic()))) {
+                return check;
+            }
+            send(step, LinkTargets.requests(step, check), requests);
+            return check.withTestedAt(Optional.of(step.now));
+        }
+        return nextQuickRound(step, check).map(step.now::reached).orElse(periodic)
+                ? quietRound(step, check, requests)
+                : confirm(step, check);
+    }
+
+    private static Optional<MonotonicTime> nextQuickRound(StepContext step, LinkCheck check) {
+        return check.testedAt()
+                .filter(_ -> check.target().router().isPresent() && check.quietRounds() < QUICK_ROUNDS)
+                .map(test -> (check.quietRounds() == 0 ? test : check.roundAt())
+                        .plus(TrafficTimers.of(step)
+                                .routerRetry()
+                                .dividedBy(check.quietRounds() == QUICK_ROUNDS - 1 ? 2 : 1)));
+    }
+
+    private static LinkCheck quietRound(StepContext step, LinkCheck check, List<NeighbourRequest> requests) {
+        boolean evidence = evidenceAge(step, check).isPresent();
+        boolean due = evidence || check.quietRounds() == 0 || check.quietRounds() % RETRY_ROUNDS == 1;
+        List<NeighbourRequest> sent = due ? LinkTargets.requests(step, check) : List.of();
+        send(step, sent, requests);
+        LinkCheck next = check.with()
+                .quietRounds(check.quietRounds() + 1)
+                .quietSince(check.quietRounds() == 0 ? step.now : check.quietSince())
+                .roundAt(step.now)
+                .misses(evidence && !sent.isEmpty() ? check.misses() + 1 : 0)
+                .build();
+        return confirm(step, next);
+    }
+
     /** A confirmed loss outlasts the peer that confirmed it, so that the peer's failure does not make this node look fit. */
-    private static LinkCheck checkResponses(StepContext step, LinkCheck check) {
-        Duration silence = step.now.since(check.respondedAt());
-        if (silence.compareTo(QUIET_AFTER) < 0) {
+    private static LinkCheck confirm(StepContext step, LinkCheck check) {
+        boolean router = check.target().router().isPresent();
+        if (check.misses() < (router ? QUICK_ROUNDS : MISSES_MIN)) {
             return check;
         }
-        Optional<Duration> evidence = evidenceAge(step, check).filter(_ -> !check.lost() && hasFlows(step));
-        boolean confirmed = check.misses() >= MISSES_MIN
-                && evidence.filter(age -> silence.minus(age).compareTo(SHARED_LOSS_SKEW) >= 0)
-                        .isPresent();
-        boolean due = evidence.isPresent() || check.quietRounds() == 0 || check.quietRounds() % RETRY_ROUNDS == 1;
-        List<NeighbourRequest> requests = due ? LinkTargets.requests(step, check) : List.of();
-        ArpBudget.send(step, requests);
-        return check.with()
-                .quietRounds(check.quietRounds() + 1)
-                .misses(evidence.isPresent() && !requests.isEmpty() ? check.misses() + 1 : 0)
-                .lost(check.lost() || confirmed)
-                .build();
+        // A peer tests the router as soon as it learns of this node's silence.
+        MonotonicTime unshared = router
+                        && step.log().cluster().supports(Feature.FAILOVER_TIME)
+                        && !Hubs.of(step).isSpoke()
+                        && isChecked(step, check)
+                ? check.quietSince().plus(TrafficTimers.of(step).routerRetry().multipliedBy(PEER_TEST_RETRIES))
+                : check.respondedAt().plus(SHARED_LOSS_SKEW);
+        return evidenceAge(step, check)
+                        .filter(age -> step.now.reached(unshared.plus(age)))
+                        .isPresent()
+                ? check.withLost(true)
+                : check;
+    }
+
+    private static boolean isChecked(StepContext step, LinkCheck check) {
+        return step.gossip().peers().values().stream()
+                .anyMatch(peer -> LinkTargets.reaches(peer, check.target()).isPresent());
     }
 
     /** A dedicated link is also silent while the switch is down or empty, which the node reports by itself. */
@@ -153,13 +242,15 @@ public final class LinkFaults {
 
     /** Returns the age of the newest evidence that the target should respond; empty if there is none. */
     private static Optional<Duration> evidenceAge(StepContext step, LinkCheck check) {
+        if (check.lost() || !hasFlows(step)) {
+            return Optional.empty();
+        }
         LinkTarget target = check.target();
-        Collection<PeerRecord> peers = step.gossip().peers().values();
-        if (peers.stream().allMatch(peer -> LinkTargets.reaches(peer, target).isEmpty())) {
-            // No peer checks it, as with release 1.1. A router that has responded before should still do so.
+        if (!isChecked(step, check)) {
+            // A router that has responded before should still do so.
             return target.router().flatMap(_ -> check.responder()).map(_ -> Duration.ZERO);
         }
-        return peers.stream()
+        return step.gossip().peers().values().stream()
                 .filter(peer -> LinkTargets.isRecent(step, peer)
                         && LinkTargets.reaches(peer, target).orElse(false))
                 .flatMap(peer -> peer.age(step.now).stream())

@@ -230,8 +230,7 @@ public final class EchoRounds {
                                 : "loses at least %d %% of its round trips on %s"
                                         .formatted(
                                                 LinkComparison.lossPercent(link),
-                                                link.attachment().interfaceName()),
-                        step.now);
+                                                link.attachment().interfaceName()));
     }
 
     private static LinkVerdict judgeSize(
@@ -246,8 +245,7 @@ public final class EchoRounds {
                                 ? "has an MTU of %d on %s, while a peer has %d"
                                         .formatted(mtu, where, missing.getAsInt())
                                 : "loses the IP packets above %d bytes on %s, whose MTU is %d"
-                                        .formatted(LinkComparison.largest(link), where, mtu),
-                        step.now);
+                                        .formatted(LinkComparison.largest(link), where, mtu));
     }
 
     /** Gossips the results only while some node needs them, and then at most once per period. */

@@ -35,9 +35,9 @@ public final class PathFaults {
         List<NodeFault> faults = new ArrayList<>();
         for (LinkQuality link : state.paths().links().values()) {
             // A link that drops full-size frames is worse than one that only loses some.
-            link.size().fault(Kind.LINK_MTU, now).ifPresent(faults::add);
-            link.size().fault(Kind.LINK_LOSS, now).ifPresent(faults::add);
-            link.loss().fault(Kind.LINK_LOSS, now).ifPresent(faults::add);
+            link.size().fault(Kind.LINK_MTU).ifPresent(faults::add);
+            link.size().fault(Kind.LINK_LOSS).ifPresent(faults::add);
+            link.loss().fault(Kind.LINK_LOSS).ifPresent(faults::add);
         }
         if (PathHistory.NOTEWORTHY.anyIn(state.paths().histories())) {
             SortedSet<Integer> shared = BlockedMembers.sharedPaths(state, now);
@@ -45,7 +45,7 @@ public final class PathFaults {
                     .map(PathIds::memberOf)
                     .toList();
             for (int pool : state.cluster().model().poolsOf(members)) {
-                state.cluster().generation(pool).ifPresent(table -> addPool(state, table, shared, now, faults));
+                state.cluster().generation(pool).ifPresent(table -> addPool(state, table, shared, faults));
             }
         }
         faults.sort(Comparator.comparing(fault -> !fault.confirmed()));
@@ -53,11 +53,7 @@ public final class PathFaults {
     }
 
     private static void addPool(
-            NodeState state,
-            PoolGeneration table,
-            SortedSet<Integer> shared,
-            MonotonicTime now,
-            List<NodeFault> faults) {
+            NodeState state, PoolGeneration table, SortedSet<Integer> shared, List<NodeFault> faults) {
         List<NodeFault> found = new ArrayList<>();
         var partial = new Kind(Fitness.PARTIAL, Scope.PATH, table.poolId());
         boolean anyReached = false;
@@ -68,7 +64,7 @@ public final class PathFaults {
                 .toList();
         for (int id : paths) {
             PathHistory path = state.paths().histories().getOrDefault(id, PathHistory.UNCHECKED);
-            Optional<String> doubt = doubt(state.cluster().model(), id, path, now);
+            Optional<String> doubt = doubt(state.cluster().model(), id, path);
             doubt.ifPresent(reason -> found.add(new NodeFault(partial, path.isConfirmed(), reason)));
             anyReached |= doubt.isEmpty()
                     || path.blocked().filter(blocked -> !blocked.only()).isPresent();
@@ -80,7 +76,7 @@ public final class PathFaults {
                 found.stream().filter(NodeFault::confirmed).findFirst().orElse(found.getFirst());
         String reason =
                 found.size() == 1 ? first.reason() : "%s (and %d more)".formatted(first.reason(), found.size() - 1);
-        faults.add(new NodeFault(partial, first.confirmed(), reason, share(state, table, shared, now)));
+        faults.add(new NodeFault(partial, first.confirmed(), reason, share(state, table, shared)));
         if (!anyReached) {
             faults.add(new NodeFault(
                     new Kind(Fitness.BLOCKED, Scope.PATH, table.poolId()),
@@ -90,8 +86,7 @@ public final class PathFaults {
     }
 
     /** Uses the configured weights, because the effective ones follow the load. Each port of a member counts alike. */
-    private static NodeFault.Share share(
-            NodeState state, PoolGeneration table, SortedSet<Integer> shared, MonotonicTime now) {
+    private static NodeFault.Share share(NodeState state, PoolGeneration table, SortedSet<Integer> shared) {
         if (!state.cluster().supports(Feature.BLOCKED_SHARES)) {
             return NodeFault.Share.UNKNOWN;
         }
@@ -115,7 +110,7 @@ public final class PathFaults {
                 }
                 total += weight;
                 PathHistory path = state.paths().histories().getOrDefault(id, PathHistory.UNCHECKED);
-                if (!shared.contains(id) && doubt(model, id, path, now).isPresent()) {
+                if (!shared.contains(id) && doubt(model, id, path).isPresent()) {
                     doubted += weight;
                     confirmed += path.isConfirmed() ? weight / sources : 0;
                 }
@@ -125,14 +120,11 @@ public final class PathFaults {
     }
 
     /** Returns the reason why clients may not reach a member through this node. */
-    private static Optional<String> doubt(Model model, int id, PathHistory path, MonotonicTime now) {
+    private static Optional<String> doubt(Model model, int id, PathHistory path) {
         String name =
                 model.members().find(PathIds.memberOf(id)).map(Member::name).orElse("");
         if (path.blocked().isPresent()) {
             return BlockedMembers.describe(model, id, path.blocked().get()).map("fails a path check: "::concat);
-        }
-        if (path.returnDelay().filter(delay -> delay.isRunning(now)).isPresent()) {
-            return Optional.of("was blocked by member %s until recently".formatted(name));
         }
         // A restarted controller has forgotten a ban.
         boolean neverPassed = path.failure().isPresent() && path.mtu() == 0;

@@ -131,7 +131,7 @@ public final class PathScheduler {
             }
             PathHistory before = step.paths().histories().getOrDefault(id, PathHistory.UNCHECKED);
             if (!PathRoutes.isChecked(step.state(), id)) {
-                PathResults.store(step, id, PathHistory.UNCHECKED.withReturnDelay(before.returnDelay()));
+                PathResults.store(step, id, PathHistory.UNCHECKED);
                 return;
             }
             PathHistory path = before.withWatchers(count);

@@ -1,5 +1,9 @@
 package io.quorumlb.node.core.ranking;
 
+import static io.quorumlb.node.core.state.TrafficTimers.GRACE;
+import static io.quorumlb.node.core.state.TrafficTimers.SILENCE_GRACE;
+import static io.quorumlb.node.core.state.TrafficTimers.SWITCH_GRACE;
+
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.IdFilter;
@@ -28,13 +32,7 @@ import java.util.function.BooleanSupplier;
 
 /** Derives one node's faults from the committed state, its report, its silence and its history. */
 final class NodeEvidence {
-    /** Longer than a switch restart takes. */
-    static final Duration SWITCH_GRACE = Duration.ofSeconds(1);
-    /** Longer than an election, or the transfer of a usual connection table. */
-    static final Duration GRACE = Duration.ofSeconds(3);
-    /** A controller restarts in less, while its switch keeps forwarding. */
-    static final Duration SILENCE_GRACE = Duration.ofSeconds(5);
-    /** The same for an announced restart, on a host that is slow or busy with an upgrade. */
+    /** The grace period of an announced restart, on a host that is slow or busy with an upgrade. */
     private static final Duration RESTART_GRACE = Duration.ofSeconds(20);
 
     /** Two heartbeats. One late heartbeat on a busy host must not skew the spread of the VIPs. */
@@ -45,6 +43,8 @@ final class NodeEvidence {
     private static final Duration STARTUP_GRACE = Duration.ofSeconds(10);
     /** The silence after which a switch without a probe result counts as dead. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
+
+    static final String LEADERLESS = "has no contact with a leader";
 
     private static final IdFilter<PoolReport> LAGGING = new IdFilter<>(pool -> pool.state() == InstallState.LAGGING);
 
@@ -211,10 +211,7 @@ final class NodeEvidence {
         }
         Duration logGrace = (isStarting(last) ? LOG_START_GRACE : GRACE).plus(delay);
         if (isLeaderless()) {
-            faults.add(fault(
-                    Fitness.STALE,
-                    history.hasBeen(State.LEADERLESS, logGrace, step.now),
-                    "has no contact with a leader"));
+            faults.add(fault(Fitness.STALE, history.hasBeen(State.LEADERLESS, logGrace, step.now), LEADERLESS));
         }
         if (isStuck()) {
             faults.add(fault(
@@ -222,9 +219,6 @@ final class NodeEvidence {
         }
         if (last.wantsOut().equals(StopState.REASON)) {
             faults.add(fault(Fitness.LEAVING, false, "is stopping"));
-        } else if (!last.wantsOut().isEmpty() && last.faults().isEmpty()) {
-            // It is recovering, or its release does not report faults.
-            faults.add(fault(Fitness.PARTIAL, true, "asks to leave service: " + last.wantsOut()));
         }
         faults.addAll(last.faults());
     }

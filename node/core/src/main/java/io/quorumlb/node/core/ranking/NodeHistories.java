@@ -3,6 +3,7 @@ package io.quorumlb.node.core.ranking;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.ranking.state.HoldDown;
 import io.quorumlb.node.core.ranking.state.NodeStability;
 import io.quorumlb.node.core.ranking.state.NodeStability.State;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -10,6 +11,7 @@ import io.quorumlb.node.core.report.state.NodeFault.Kind;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Comparator;
@@ -45,7 +47,10 @@ public final class NodeHistories {
                     since.put(state, progressed ? step.now : before.since().getOrDefault(state, step.now));
                 }
             }
-            histories.put(node, new NodeStability(since, since.containsKey(State.BEHIND) ? applied : 0));
+            histories.put(
+                    node,
+                    new NodeStability(
+                            since, since.containsKey(State.BEHIND) ? applied : 0, HoldDowns.next(step, ranking, node)));
         }
         step.setStability(histories);
     }
@@ -101,7 +106,7 @@ public final class NodeHistories {
                     || node.since().containsKey(State.FILLING)
                     || (failedOver
                             && node.steadySince().isPresent()
-                            && !node.hasBeen(State.STEADY, NodeRanking.FAILBACK_DELAY, step.now))) {
+                            && !node.hasBeen(State.STEADY, HoldDown.FIRST, step.now))) {
                 return true;
             }
         }
@@ -112,9 +117,9 @@ public final class NodeHistories {
     public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
         for (NodeStability node : step.gateways().stability().values()) {
             Optional.ofNullable(node.since().get(State.SWITCH_DOWN))
-                    .ifPresent(since -> timer.accept(since.plus(NodeEvidence.SWITCH_GRACE)));
+                    .ifPresent(since -> timer.accept(since.plus(TrafficTimers.SWITCH_GRACE)));
             Optional.ofNullable(node.since().get(State.FILLING))
-                    .ifPresent(since -> timer.accept(since.plus(NodeEvidence.GRACE)));
+                    .ifPresent(since -> timer.accept(since.plus(TrafficTimers.GRACE)));
         }
         if (step.log().leadership() instanceof Leadership.Leading) {
             for (NodeId node : step.gateways().paths().keySet()) {
@@ -122,7 +127,7 @@ public final class NodeHistories {
                         .flatMap(held -> held.age(step.now))
                         .ifPresent(age -> timer.accept(step.now.plus(NodeEvidence.HEARD_LIMIT.minus(age))));
                 MonotonicTime isolatedAt =
-                        step.now.plus(NodeEvidence.SILENCE_GRACE.minus(PeerPathProbe.silence(step, node)));
+                        step.now.plus(TrafficTimers.SILENCE_GRACE.minus(PeerPathProbe.silence(step, node)));
                 timer.accept(isolatedAt);
                 timer.accept(isolatedAt.plus(NodeRanking.GATEWAY_DELAY));
             }

@@ -7,6 +7,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.departure.state.StopState;
 import io.quorumlb.node.core.gossip.state.EntryKey;
+import io.quorumlb.node.core.ranking.state.HoldDown;
 import io.quorumlb.node.core.ranking.state.NodeStability.State;
 import io.quorumlb.node.core.ranking.state.PeerPathState;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -17,6 +18,7 @@ import io.quorumlb.node.core.report.state.NodeFault.Scope;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
@@ -36,35 +39,46 @@ import java.util.function.ToIntFunction;
  * better than the owner's {@link #confirmedRank}.
  */
 public final class NodeRanking {
-    /** Keeps addresses from flapping with an unstable node. */
-    static final Duration FAILBACK_DELAY = Duration.ofSeconds(10);
     /** Gateways follow the VIPs and routes, because a node's new connections get their replies there. */
     static final Duration GATEWAY_DELAY = Duration.ofSeconds(3);
 
     private final StepContext step;
     private final Duration delay;
-    private final Predicate<Kind> relevant;
+    private final Predicate<NodeFault> relevant;
+    private final boolean holdsDown;
     private final SortedMap<NodeId, NodeEvidence> evidence = new TreeMap<>();
     private final SortedMap<NodeId, Rank> ranks = new TreeMap<>();
     private final SortedMap<NodeId, Rank> confirmedRanks = new TreeMap<>();
 
-    private NodeRanking(StepContext step, Duration delay, Predicate<Kind> relevant) {
+    private NodeRanking(StepContext step, Duration delay, Predicate<NodeFault> relevant, boolean holdsDown) {
         this.step = step;
         this.delay = delay;
         this.relevant = relevant;
+        this.holdsDown = holdsDown;
     }
 
     public static NodeRanking of(StepContext step) {
-        return new NodeRanking(step, Duration.ZERO, _ -> true);
+        return new NodeRanking(step, Duration.ZERO, _ -> true, true);
     }
 
     public static NodeRanking of(NodeState state, MonotonicTime now) {
         return of(new StepContext(state, now));
     }
 
-    /** Returns the ranking by the faults that move gateways. It confirms a little later that a node is stale or isolated. */
-    public static NodeRanking forGateways(StepContext step) {
-        return new NodeRanking(step, GATEWAY_DELAY, Kind::movesGateways);
+    /** Returns the ranking that the next leader will see. During an election, every node lacks a leader. */
+    public static NodeRanking withoutLeader(StepContext step) {
+        return new NodeRanking(step, Duration.ZERO, fault -> !fault.reason().equals(NodeEvidence.LEADERLESS), true);
+    }
+
+    /** Returns this ranking by the faults that move gateways. It confirms a little later that a node is stale or isolated. */
+    public NodeRanking forGateways() {
+        return new NodeRanking(
+                step, GATEWAY_DELAY, relevant.and(fault -> fault.kind().movesGateways()), holdsDown);
+    }
+
+    /** Returns this ranking for an operator's decision, which overrides the hold-downs. */
+    public NodeRanking forOperator() {
+        return new NodeRanking(step, delay, relevant, false);
     }
 
     public SortedSet<NodeId> forwarders() {
@@ -111,14 +125,36 @@ public final class NodeRanking {
         if (rank.obstacle().isPresent()) {
             return false; // The target can take no traffic.
         }
-        if (!rank.isBetterThan(holder)) {
+        if (!against(holder, target, rank).isBetterThan(holder)) {
             return false;
         }
         if (holder.obstacle().isPresent()) {
             return true; // Clients have nothing to lose.
         }
         // A node that has just returned may not have noticed its faults yet.
-        return evidence(target).history.hasBeen(State.WORKING, NodeEvidence.GRACE, step.now);
+        return evidence(target).history.hasBeen(State.WORKING, TrafficTimers.GRACE, step.now);
+    }
+
+    /**
+     * Returns a target's rank without the hold-downs that would prolong an outage. Those of the holder's own faults still
+     * count while their end may be shared, and a ban may follow the clients.
+     */
+    private Rank against(Rank holder, NodeId target, Rank rank) {
+        NodeEvidence evidence = evidence(target);
+        if (evidence.history.holdDowns().isEmpty()
+                || Fitness.BLOCKED != holder.fitness() && !holder.fitness().isWorseThan(Fitness.BLOCKED)) {
+            return rank;
+        }
+        SortedSet<Kind> ignored = new TreeSet<>();
+        evidence.history.holdDowns().forEach((kind, holdDown) -> {
+            if (kind.scope() != Scope.NODE
+                    && !(holder.has(kind)
+                            && (kind.scope() == Scope.PATH || holdDown.isWithin(TrafficTimers.GRACE, step.now)))) {
+                ignored.add(kind);
+            }
+        });
+        evidence.report.ifPresent(report -> report.faults().forEach(fault -> ignored.remove(fault.kind())));
+        return rank.without(ignored::contains);
     }
 
     /** Returns the reason why clients would lose if a node took over from one that leaves; empty if they would not. */
@@ -138,7 +174,8 @@ public final class NodeRanking {
                 || report(node)
                         .filter(report -> report.wantsOut().equals(StopState.REASON))
                         .isPresent()
-                || confirmedRank(node).inService().fitness() == Fitness.FIT) {
+                || (confirmedRank(node).inService().fitness() == Fitness.FIT
+                        && !isHeldDown(node, Kind::leavesService))) {
             return false;
         }
         Rank rank = confirmedRank(node, vip).inService();
@@ -153,14 +190,29 @@ public final class NodeRanking {
                         .anyMatch(other -> justifiesMove(own, other, rank(other).without(counts.negate())));
     }
 
-    /** Returns true if a node is in service, follows the Raft log and has verified its switch. */
-    public boolean isWorking(NodeId node) {
-        return evidence(node).history.hasBeen(State.WORKING, Duration.ZERO, step.now);
+    /** Returns true if no node has been better than this one for the first hold-down, apart from single pools. */
+    public boolean isSettled(NodeId node) {
+        return hasBeenSteady(node, HoldDown.FIRST);
     }
 
-    /** Returns true if no node has been better than this one for the failback delay, apart from single pools. */
-    public boolean isSettled(NodeId node) {
-        return evidence(node).history.hasBeen(State.STEADY, FAILBACK_DELAY, step.now)
+    /** Returns true if traffic may return to a node. One that has been held down out of service need not settle again. */
+    public boolean isRecovered(NodeId node) {
+        boolean wasOut = evidence(node).history.holdDowns().keySet().stream()
+                .anyMatch(kind -> kind.scope() != Scope.NODE && kind.leavesService());
+        return hasBeenSteady(node, wasOut ? TrafficTimers.GRACE : HoldDown.FIRST)
+                && !isHeldDown(node, kind -> kind.scope() == Scope.NODE);
+    }
+
+    /** Returns true if one of the selected faults is confirmed, or its hold-down is running. */
+    public boolean isHeldDown(NodeId node, Predicate<Kind> counts) {
+        return evidence(node)
+                .history
+                .runningHoldDowns(step.now)
+                .anyMatch(held -> counts.test(held.fault().kind()));
+    }
+
+    private boolean hasBeenSteady(NodeId node, Duration time) {
+        return evidence(node).history.hasBeen(State.STEADY, time, step.now)
                 && rank(node).obstacle().isEmpty();
     }
 
@@ -247,11 +299,16 @@ public final class NodeRanking {
                     .recordOf(step.settings().self(), node)
                     .entries()
                     .get(EntryKey.node()));
-            inputs.add(evidence(node).history.hasBeen(State.WORKING, NodeEvidence.GRACE, step.now));
+            inputs.add(evidence(node).history.hasBeen(State.WORKING, TrafficTimers.GRACE, step.now));
             for (Rank rank : List.of(rank(node), confirmedRank(node))) {
                 rank.faults().keySet().forEach(kind -> inputs.add(kind.fitness()));
                 inputs.add(isSettled(node));
             }
+            inputs.add(isRecovered(node));
+            evidence(node)
+                    .history
+                    .runningHoldDowns(step.now)
+                    .forEach(held -> inputs.add(held.isWithin(TrafficTimers.GRACE, step.now)));
         }
         return inputs;
     }
@@ -267,11 +324,18 @@ public final class NodeRanking {
     private Rank collect(NodeId node, Predicate<NodeFault> counts, ToIntFunction<NodeFault.Share> bound) {
         SortedMap<Kind, String> faults = new TreeMap<>();
         SortedMap<Kind, Integer> shares = new TreeMap<>();
-        for (NodeFault fault : evidence(node).faults(this::hearsMajority, delay)) {
-            if (relevant.test(fault.kind()) && counts.test(fault)) {
+        List<NodeFault> all = new ArrayList<>(evidence(node).faults(this::hearsMajority, delay));
+        // A node that has recovered as a whole is a full target for a failover.
+        evidence(node)
+                .history
+                .runningHoldDowns(step.now)
+                .filter(held -> holdsDown && held.fault().kind().scope() != Scope.NODE)
+                .forEach(held -> all.add(held.asFault()));
+        for (NodeFault fault : all) {
+            if (relevant.test(fault) && counts.test(fault)) {
                 faults.putIfAbsent(fault.kind(), fault.reason());
                 if (fault.kind().scope() == Scope.PATH && fault.kind().fitness() == Fitness.PARTIAL) {
-                    shares.putIfAbsent(fault.kind(), bound.applyAsInt(fault.share()));
+                    shares.merge(fault.kind(), bound.applyAsInt(fault.share()), Math::max);
                 }
             }
         }

@@ -4,8 +4,10 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.NodeLink;
+import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -19,6 +21,7 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,44 +43,23 @@ import java.util.stream.Stream;
  * a running ovs-vswitchd with flows can answer. Elsewhere it is a TCP connection to the node's local address.
  */
 public final class PeerPathProbe {
-    /** Heartbeats arrive every 500 ms. */
-    private static final Duration SILENT = Duration.ofMillis(600);
+    /** A node that is not found dead counts as silent after this time, whatever the failover time. */
+    private static final Duration SILENT = GossipState.PERIOD.plusMillis(100);
 
-    /** Probes overlap: an unanswered one times out after a few periods. */
-    private static final Duration PERIOD = Duration.ofMillis(100);
-
-    /**
-     * An owner's decisive echo requests leave almost together. They time out after 920 ms of silence, and a pause of
-     * 300 ms delays a heartbeat until 800 ms at most.
-     */
-    private static final Duration OWNER_BURST_PERIOD = Duration.ofMillis(10);
-
-    /** Until then, further requests find an owner that has lost frames during its pause. */
-    private static final Duration OWNER_PERIOD = Duration.ofMillis(50);
-
-    private static final int OWNER_PROBES = 7;
-
-    /** The period after a response, which stays valid for much longer. */
-    private static final Duration RESPONDING_PERIOD = Duration.ofMillis(200);
+    /** The further silence that a busy host explains. */
+    private static final Duration BUSY = Duration.ofMillis(200);
 
     /** A spoke needs the result only for its status and its copies. The hubs' probes decide about a failover. */
-    private static final Duration SPOKE_PERIOD = Duration.ofSeconds(1);
+    private static final Duration SPOKE_WINDOW = Duration.ofSeconds(3);
 
     private PeerPathProbe() {}
 
     /** The source and target of a probe. */
     private record ProbePath(IpAddress source, NeighbourKey target) {}
 
-    /** Records a probe's result, and returns true if the node's datapath counts as dead from now on. */
-    public static boolean onProbeResult(StepContext step, NodeId node, boolean responded) {
-        PeerPathState pathState = step.gateways().paths().get(node);
-        if (pathState == null) {
-            return false;
-        }
-        PeerPathState next = pathState.withResult(responded, step.now);
-        boolean slower = responded && !Hubs.of(step).isSpoke();
-        put(step, node, slower ? next.withPeriod(RESPONDING_PERIOD) : next);
-        return next.result() == PeerPathState.Result.DEAD && pathState.result() != PeerPathState.Result.DEAD;
+    public static void onProbeResult(StepContext step, NodeId node, boolean responded) {
+        Optional.ofNullable(step.gateways().paths().get(node))
+                .ifPresent(pathState -> put(step, node, pathState.withResult(responded, step.now)));
     }
 
     public static void tick(StepContext step) {
@@ -94,7 +76,7 @@ public final class PeerPathProbe {
         }
     }
 
-    /** Reports the time at which each peer counts as silent, or at which a silent one is probed again. */
+    /** Reports the time at which each peer is probed next. */
     public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
         Hubs hubs = Hubs.of(step);
         for (NodeId node : step.settings().nodes()) {
@@ -115,16 +97,21 @@ public final class PeerPathProbe {
                                 && overdue(step, Hubs.of(step), node).isNegative());
     }
 
-    /** Returns the time for which the node has counted as silent; negative if it does not. */
+    /** Returns the time since the node's switch should be probed; negative before that. */
     private static Duration overdue(StepContext step, Hubs hubs, NodeId node) {
-        return silence(step, node).minus(SILENT).minus(hubs.relayDelay(node));
+        Duration silence = silence(step, node);
+        Duration expected = Optional.ofNullable(step.gossip().peers().get(node))
+                .filter(held -> held.silence(step.now).equals(Optional.of(silence)))
+                .map(PeerRecord::expectedSilence)
+                .orElse(GossipState.PERIOD);
+        return silence.minus(expected).minus(TrafficTimers.of(step).overdue()).minus(hubs.relayDelay(node));
     }
 
     /**
      * Returns the time since the node's last heartbeat, direct or relayed, capped at the time since this node started
      * or resumed.
      */
-    static Duration silence(StepContext step, NodeId node) {
+    public static Duration silence(StepContext step, NodeId node) {
         Duration observedFor = step.now.since(step.gateways().observingSince());
         return Optional.ofNullable(step.gossip().peers().get(node))
                 .flatMap(held -> held.silence(step.now))
@@ -134,36 +121,69 @@ public final class PeerPathProbe {
 
     /** Returns true if the node has been silent for longer than a busy host explains. */
     public static boolean staysSilent(StepContext step, NodeId node) {
-        return silent(step, node) && overdue(step, Hubs.of(step), node).compareTo(RESPONDING_PERIOD) >= 0;
+        return isSilentFor(step, node, SILENT.plus(BUSY));
     }
 
-    /** Returns true if the node's heartbeat is overdue. */
+    /** Returns true if the node has missed a periodic heartbeat, or a later one and this node's probes. */
     public static boolean silent(StepContext step, NodeId node) {
-        return step.gateways().paths().containsKey(node);
+        return isSilentFor(step, node, SILENT);
+    }
+
+    private static boolean isSilentFor(StepContext step, NodeId node, Duration time) {
+        PeerPathState pathState = step.gateways().paths().get(node);
+        return pathState != null
+                && (pathState.result() == PeerPathState.Result.DEAD
+                        || silence(step, node).compareTo(time.plus(Hubs.of(step).relayDelay(node))) >= 0);
     }
 
     /**
-     * Returns the combined result of all nodes' probes. A response to any node outweighs a timeout here. A witness
-     * cannot probe, and adopts the result of the forwarders.
+     * Returns the combined result of all nodes' probes. A response to any node outweighs a timeout here. A timeout
+     * counts if a majority of the voters agrees, or all that this node hears.
      */
     public static PeerPathState.Result finding(StepContext step, NodeId node) {
         if (peerReports(step).anyMatch(report -> report.responding().contains(node))) {
             return PeerPathState.Result.ANSWERS;
         }
-        if (step.settings().isWitness()
-                && peerReports(step).anyMatch(report -> report.unresponsive().contains(node))) {
-            return PeerPathState.Result.DEAD;
-        }
-        return Optional.ofNullable(step.gateways().paths().get(node))
+        PeerPathState.Result own = Optional.ofNullable(step.gateways().paths().get(node))
                 .map(PeerPathState::result)
                 .orElse(PeerPathState.Result.UNDECIDED);
+        if (own != PeerPathState.Result.DEAD || !step.log().cluster().supports(Feature.FAILOVER_TIME)) {
+            return own;
+        }
+        long heard = step.settings().voters().stream()
+                .filter(voter -> !silent(step, voter))
+                .count();
+        return votes(step, node) >= Math.min(heard, step.settings().majority()) ? own : PeerPathState.Result.UNDECIDED;
+    }
+
+    /** Returns true if the node is silent, and its datapath is {@linkplain #finding found} dead. */
+    public static boolean isDead(StepContext step, NodeId node) {
+        return silent(step, node) && finding(step, node) == PeerPathState.Result.DEAD;
+    }
+
+    /** Returns true if a majority of the voters has found that. They can then also commit its failover. */
+    public static boolean isDeadByMajority(StepContext step, NodeId node) {
+        return isDead(step, node) && votes(step, node) >= step.settings().majority();
+    }
+
+    /** Counts the voters that have found a node dead, as this node has. */
+    private static long votes(StepContext step, NodeId node) {
+        return step.settings().voters().stream()
+                .filter(voter -> voter.equals(step.settings().self())
+                        || gatewayReport(step, voter)
+                                .filter(report -> report.unresponsive().contains(node))
+                                .isPresent())
+                .count();
     }
 
     static Stream<GatewayReport> peerReports(StepContext step) {
-        return step.settings().forwarders().stream()
-                .filter(other -> !silent(step, other))
-                .flatMap(other -> Optional.ofNullable(step.gossip().peers().get(other)).stream())
-                .flatMap(held -> held.report().stream())
+        return step.settings().forwarders().stream().flatMap(other -> gatewayReport(step, other).stream());
+    }
+
+    private static Optional<GatewayReport> gatewayReport(StepContext step, NodeId peer) {
+        return Optional.ofNullable(step.gossip().peers().get(peer))
+                .filter(_ -> !silent(step, peer))
+                .flatMap(PeerRecord::report)
                 .map(NodeReport::gateways);
     }
 
@@ -172,13 +192,9 @@ public final class PeerPathProbe {
         return withResult(state, PeerPathState.Result.ANSWERS);
     }
 
-    /** Returns the probed nodes whose datapath does not respond to this node; silent ones only if a witness needs them. */
+    /** Returns the probed nodes whose datapath does not respond to this node. */
     public static SortedSet<NodeId> unresponsive(NodeState state) {
-        SortedSet<NodeId> nodes = withResult(state, PeerPathState.Result.DEAD);
-        if (!state.settings().hasWitness()) {
-            nodes.retainAll(state.gateways().suspects().keySet());
-        }
-        return nodes;
+        return withResult(state, PeerPathState.Result.DEAD);
     }
 
     private static SortedSet<NodeId> withResult(NodeState state, PeerPathState.Result result) {
@@ -206,35 +222,35 @@ public final class PeerPathProbe {
         return addresses;
     }
 
+    /** A node that misses the heartbeats too adopts a peer's result. A witness has no other, because it cannot probe. */
     private static void probe(StepContext step, NodeId node) {
-        PeerPathState pathState = step.gateways().paths().getOrDefault(node, PeerPathState.first(step.now));
-        List<NodeEffect.ProbePeerPath> probes =
-                step.now.reached(pathState.nextProbe()) ? echoProbes(step, node) : List.of();
-        if (step.now.reached(pathState.nextProbe()) && probes.isEmpty()) {
-            probes = tcpProbes(step, node, pathState);
-        }
-        if (!probes.isEmpty()) {
-            // Rotates through the segments, so that one broken link is not mistaken for a dead node.
-            NodeEffect.ProbePeerPath probe = probes.get(Math.floorMod(pathState.probesSent(), probes.size()));
-            step.emit(probe);
-            pathState = pathState.probeSent(step.now, periodAfter(step, probe, pathState));
+        PeerPathState pathState = step.gateways()
+                .paths()
+                .getOrDefault(node, PeerPathState.first(step.now))
+                .withAdopted(peerReports(step)
+                        .anyMatch(report -> report.unresponsive().contains(node)));
+        if (step.now.reached(pathState.nextProbe())) {
+            List<NodeEffect.ProbePeerPath> echoes = echoProbes(step, node);
+            pathState = send(
+                    step,
+                    echoes.isEmpty() ? tcpProbes(step, node, pathState) : echoes,
+                    pathState,
+                    Hubs.of(step).isSpoke()
+                            ? SPOKE_WINDOW
+                            : TrafficTimers.of(step).deadWindow());
         }
         put(step, node, pathState);
     }
 
-    private static Duration periodAfter(StepContext step, NodeEffect.ProbePeerPath probe, PeerPathState before) {
-        if (Hubs.of(step).isSpoke()) {
-            return SPOKE_PERIOD;
+    /** Sends one of the probes. They take turns, so that one broken link is not mistaken for a dead node. */
+    static PeerPathState send(
+            StepContext step, List<NodeEffect.ProbePeerPath> probes, PeerPathState pathState, Duration window) {
+        if (probes.isEmpty()) {
+            return pathState;
         }
-        boolean urgent = before.probesSent() < OWNER_PROBES
-                && before.result() == PeerPathState.Result.UNDECIDED
-                && probe.echo().isPresent()
-                && step.log().cluster().vipOwners().values().stream()
-                        .anyMatch(owner -> owner.node().equals(probe.node()));
-        if (!urgent) {
-            return PERIOD;
-        }
-        return before.probesSent() + 1 < PeerPathState.FAILURE_THRESHOLD ? OWNER_BURST_PERIOD : OWNER_PERIOD;
+        step.emit(probes.get(Math.floorMod(pathState.probesSent(), probes.size()))
+                .withTimeout(pathState.timeout(window)));
+        return pathState.probeSent(step.now, window);
     }
 
     /** Returns one probe for each segment in which the node's switch responds to echo requests for its own gateway. */
@@ -263,7 +279,8 @@ public final class PeerPathProbe {
                         node,
                         route.source(),
                         route.target(),
-                        Optional.of(new NodeEffect.ProbePeerPath.Echo(route.interfaceName(), route.mac(), mac))));
+                        Optional.of(new NodeEffect.ProbePeerPath.Echo(route.interfaceName(), route.mac(), mac)),
+                        Duration.ZERO));
     }
 
     private static List<NodeEffect.ProbePeerPath> tcpProbes(StepContext step, NodeId node, PeerPathState pathState) {
@@ -273,7 +290,7 @@ public final class PeerPathProbe {
         }
         return paths.stream()
                 .map(path -> new NodeEffect.ProbePeerPath(
-                        node, path.source(), path.target().address()))
+                        node, path.source(), path.target().address(), Optional.empty(), Duration.ZERO))
                 .toList();
     }
 
@@ -326,9 +343,7 @@ public final class PeerPathProbe {
         SortedMap<NodeId, PeerPathState> paths = new TreeMap<>(step.gateways().paths());
         PeerPathState before = paths.put(node, pathState);
         step.setPeerPaths(paths);
-        if (before != null) {
-            onChanged(step, before, pathState);
-        }
+        onChanged(step, before == null ? PeerPathState.first(step.now) : before, pathState);
     }
 
     /** A datapath that dies or returns is a change. A response shows only that a heartbeat is late. */

@@ -5,11 +5,10 @@ import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.ranking.state.PeerPathState;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.state.Hubs;
-import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.flow.SwitchSilence;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -23,9 +22,6 @@ import java.util.function.Consumer;
  * <p>A node probes only while its own switch responds, so switches that stall together are never found hung.
  */
 public final class SuspectedSwitches {
-    /** Three probes outlast the 500 ms by which the controllers differ in noticing a common stall. */
-    private static final Duration PERIOD = Duration.ofMillis(400);
-
     private SuspectedSwitches() {}
 
     public static void tick(StepContext step) {
@@ -81,13 +77,13 @@ public final class SuspectedSwitches {
 
     private static PeerPathState probe(StepContext step, NodeId node) {
         PeerPathState state = step.gateways().suspects().getOrDefault(node, PeerPathState.first(step.now));
-        List<NodeEffect.ProbePeerPath> probes =
-                step.now.reached(state.nextProbe()) ? PeerPathProbe.echoProbes(step, node) : List.of();
-        if (probes.isEmpty()) {
-            return state;
-        }
-        step.emit(probes.get(Math.floorMod(state.probesSent(), probes.size())));
-        return state.probeSent(step.now, PERIOD);
+        return step.now.reached(state.nextProbe())
+                ? PeerPathProbe.send(
+                        step,
+                        PeerPathProbe.echoProbes(step, node),
+                        state,
+                        TrafficTimers.of(step).hungWindow())
+                : state;
     }
 
     private static void update(StepContext step, SortedMap<NodeId, PeerPathState> next) {

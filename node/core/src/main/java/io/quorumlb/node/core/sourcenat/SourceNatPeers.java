@@ -3,10 +3,10 @@ package io.quorumlb.node.core.sourcenat;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.ranking.PeerPathProbe;
-import io.quorumlb.node.core.ranking.state.PeerPathState;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.report.state.TableStatus;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.ovs.pipeline.SourceNatRules.Peer;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -38,8 +38,8 @@ final class SourceNatPeers {
 
     private static Peer rate(StepContext step, NodeId node) {
         if (step.datapath().table().deadReceivers().contains(node)
-                || (isSilent(step, node)
-                        && PeerPathProbe.finding(step, node) == PeerPathState.Result.DEAD
+                || (PeerPathProbe.isDead(step, node)
+                        && PeerPathProbe.silence(step, node).compareTo(TrafficTimers.ABANDON_AFTER) >= 0
                         && !isCutOff(step))) {
             return Peer.FAILED;
         }
@@ -53,18 +53,14 @@ final class SourceNatPeers {
     /** A node that is cut off takes all others for dead. */
     private static boolean isCutOff(StepContext step) {
         return step.settings().voters().stream()
-                        .filter(node -> !isSilent(step, node))
+                        .filter(node -> !PeerPathProbe.silent(step, node))
                         .count()
                 < step.settings().majority();
     }
 
-    private static boolean isSilent(StepContext step, NodeId node) {
-        return step.gateways().paths().containsKey(node);
-    }
-
     private static Optional<NodeReport> report(StepContext step, NodeId node) {
         return Optional.ofNullable(step.gossip().peers().get(node))
-                .filter(_ -> !isSilent(step, node))
+                .filter(_ -> !PeerPathProbe.silent(step, node))
                 .flatMap(PeerRecord::report);
     }
 }

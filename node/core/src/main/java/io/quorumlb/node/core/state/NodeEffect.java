@@ -165,10 +165,10 @@ public sealed interface NodeEffect {
      * @param echo present if the probe is an echo request to the other node's switch; otherwise it is a TCP connection
      *     to its kernel
      */
-    record ProbePeerPath(NodeId node, IpAddress source, IpAddress target, Optional<Echo> echo) implements NodeEffect {
-        /** Creates a probe by TCP. */
-        public ProbePeerPath(NodeId node, IpAddress source, IpAddress target) {
-            this(node, source, target, Optional.empty());
+    record ProbePeerPath(NodeId node, IpAddress source, IpAddress target, Optional<Echo> echo, Duration timeout)
+            implements NodeEffect {
+        public ProbePeerPath withTimeout(Duration other) {
+            return new ProbePeerPath(node, source, target, echo, other);
         }
 
         /**
@@ -218,7 +218,12 @@ public sealed interface NodeEffect {
      * @param echoes in the order of sending
      */
     record SendRoutedEchoes(
-            long round, String segment, Attachment link, List<AddressFrame> introductions, List<RoutedEcho> echoes)
+            long round,
+            String segment,
+            Attachment link,
+            List<AddressFrame> introductions,
+            List<RoutedEcho> echoes,
+            Duration timeout)
             implements NodeEffect {
         public SendRoutedEchoes {
             introductions = List.copyOf(introductions);

@@ -52,7 +52,6 @@ import io.quorumlb.node.core.proposal.state.ProposalState;
 import io.quorumlb.node.core.raft.state.LogState;
 import io.quorumlb.node.core.raft.state.ReplicatedClock;
 import io.quorumlb.node.core.raft.state.StateDigestState;
-import io.quorumlb.node.core.ranking.state.FailbackDelay;
 import io.quorumlb.node.core.ranking.state.NodeStability;
 import io.quorumlb.node.core.ranking.state.PeerPathState;
 import io.quorumlb.node.core.report.state.CertificateState;
@@ -464,12 +463,6 @@ public final class StepContext {
 
     public void setStability(SortedMap<NodeId, NodeStability> next) {
         gateways = gateways.withStability(next);
-    }
-
-    public void setGatewayFailbackDelays(SortedMap<NodeId, FailbackDelay> next) {
-        if (!next.equals(gateways.failbackDelays())) {
-            gateways = gateways.withFailbackDelays(next);
-        }
     }
 
     public void setNextGatewayCheck(CheckTimer next) {

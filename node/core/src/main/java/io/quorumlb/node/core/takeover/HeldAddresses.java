@@ -10,9 +10,11 @@ import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.takeover.state.SegmentAddress;
+import io.quorumlb.node.core.takeover.state.TakeoverState;
 import io.quorumlb.node.core.takeover.state.WatchedAddress;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.ProvisionalResponses;
+import io.quorumlb.ovs.pipeline.ReadBack;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import java.util.List;
 import java.util.Optional;
@@ -40,11 +42,10 @@ final class HeldAddresses {
                         .anyMatch(round -> ANNOUNCED_ROUNDS.contains(round) || round % REFRESH_ROUNDS == 0);
     }
 
-    /** Replaces the watched addresses, and renews the responses for the held ones. */
-    static void update(
-            StepContext step, SortedMap<IpAddress, WatchedAddress> watched, List<SegmentAddress> toAnnounce) {
+    /** Replaces the state, and renews the responses for the held addresses. */
+    static void update(StepContext step, TakeoverState next, List<SegmentAddress> toAnnounce) {
         SortedSet<IpAddress> before = step.takeover().held();
-        step.setTakeover(step.takeover().withWatched(watched));
+        step.setTakeover(next);
         SortedSet<IpAddress> held = step.takeover().held();
         if (held.isEmpty()) {
             step.setTakeover(step.takeover().withLeaderSince(Optional.empty()));
@@ -66,7 +67,14 @@ final class HeldAddresses {
             step.markDirty();
         }
         if (!released.isEmpty()) {
-            step.setTakeover(step.takeover().withReleases(step.takeover().releases() + 1));
+            // No other node needs to advertise an address that this switch has got.
+            if (!released.stream()
+                    .allMatch(step.datapath()
+                            .snapshot()
+                            .map(ReadBack::respondsFor)
+                            .orElse(_ -> false))) {
+                step.setTakeover(step.takeover().withReleases(step.takeover().releases() + 1));
+            }
             step.logEvent(
                     Severity.INFO,
                     "takeover-ended",
@@ -82,8 +90,9 @@ final class HeldAddresses {
         Optional<Port> port = step.datapath().snapshot().flatMap(snapshot -> SwitchIntents.port(step, snapshot, link));
         SortedSet<IpAddress> vips = new TreeSet<>();
         SortedSet<IpAddress> sources = new TreeSet<>();
-        step.takeover().watched().values().stream()
-                .filter(known -> known.held() && known.target().segment().equals(segment))
+        step.takeover().held().stream()
+                .flatMap(address -> step.takeover().holding(address).stream())
+                .filter(known -> known.target().segment().equals(segment))
                 .map(WatchedAddress::target)
                 .forEach(target -> (target.isVip() ? vips : sources).add(target.address()));
         step.emit(new NodeEffect.RespondProvisionally(
@@ -104,7 +113,8 @@ final class HeldAddresses {
 
     /** The forms take turns, so that a round has one frame per address. */
     private static Advertisement form(StepContext step, SegmentAddress target) {
-        long round = Optional.ofNullable(step.takeover().watched().get(target.address()))
+        long round = step.takeover()
+                .holding(target.address())
                 .map(known -> known.heldRounds().orElse(0L))
                 .orElse(0L);
         long turn = ANNOUNCED_ROUNDS.contains(round) ? ANNOUNCED_ROUNDS.indexOf(round) : round / REFRESH_ROUNDS;

@@ -5,9 +5,11 @@ import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.NeighbourKey;
+import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.takeover.state.EchoTrial;
 import io.quorumlb.node.core.takeover.state.ProbeRound;
 import io.quorumlb.node.core.takeover.state.SegmentAddress;
@@ -35,7 +37,10 @@ import java.util.stream.Stream;
  */
 public final class ProbeRounds {
     /** Longer than the timeout of an echo request. */
-    private static final Duration LENGTH = Duration.ofMillis(500);
+    static final Duration LENGTH = Duration.ofMillis(500);
+
+    /** For this time after a node's last heartbeat, the rounds follow the failover time. */
+    private static final Duration URGENT_FOR = Duration.ofSeconds(2);
 
     private ProbeRounds() {}
 
@@ -75,7 +80,7 @@ public final class ProbeRounds {
                 : 0;
         var round = new ProbeRound(
                 number,
-                step.now.plus(LENGTH.plusMillis(jitter)),
+                step.now.plus(length(step).plusMillis(jitter)),
                 baselines,
                 trials,
                 new TreeSet<>(),
@@ -83,6 +88,13 @@ public final class ProbeRounds {
                 new TreeSet<>());
         step.setTakeover(
                 step.takeover().with().rounds(number).round(Optional.of(round)).build());
+    }
+
+    private static Duration length(StepContext step) {
+        boolean urgent = step.gateways().paths().keySet().stream()
+                .anyMatch(node -> PeerPathProbe.isDead(step, node)
+                        && PeerPathProbe.silence(step, node).compareTo(URGENT_FOR) < 0);
+        return urgent ? TrafficTimers.of(step).round() : LENGTH;
     }
 
     private static void send(
@@ -109,7 +121,8 @@ public final class ProbeRounds {
                 .flatMap(address -> echo(step, segment, address).stream())
                 .toList();
         step.emit(new NodeEffect.ResolveNeighbours(requests));
-        step.emit(new NodeEffect.SendRoutedEchoes(number, segment, link, introductions, echoes));
+        Duration timeout = length(step).multipliedBy(3).dividedBy(5);
+        step.emit(new NodeEffect.SendRoutedEchoes(number, segment, link, introductions, echoes, timeout));
     }
 
     private static Optional<RoutedEcho> echo(StepContext step, String segment, IpAddress target) {

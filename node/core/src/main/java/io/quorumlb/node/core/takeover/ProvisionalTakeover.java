@@ -73,13 +73,14 @@ public final class ProvisionalTakeover {
             SortedMap<IpAddress, WatchedAddress> next =
                     new TreeMap<>(step.takeover().watched());
             round.direct().forEach(address -> next.computeIfPresent(address, (_, known) -> known.released()));
-            HeldAddresses.update(step, next, List.of());
+            HeldAddresses.update(step, step.takeover().withWatched(next), List.of());
         }
     }
 
     /** Discards all evidence and stops answering: the cluster may have moved on during the pause. */
     public static void onResume(StepContext step) {
-        HeldAddresses.update(step, new TreeMap<>(), List.of());
+        HeldAddresses.update(
+                step, step.takeover().withWatched(new TreeMap<>()).withSucceeded(new TreeMap<>()), List.of());
         step.setTakeover(step.takeover().withBaselines(new TreeMap<>()).withRound(Optional.empty()));
         StandaloneMode.onResume(step);
     }
@@ -94,7 +95,7 @@ public final class ProvisionalTakeover {
                 watched.values().stream().anyMatch(this::awaitsControls) ? EchoTrials.COPIES : 1,
                 ended.filter(ProbeRound::hasLostControls).isPresent());
         List<SegmentAddress> probed = nextProbes();
-        HeldAddresses.update(step, watched, toAnnounce);
+        HeldAddresses.update(step, step.takeover().withWatched(watched), toAnnounce);
         if (!probed.isEmpty()) {
             ProbeRounds.start(step, Baselines.areNeeded(step) ? Baselines.targets(step) : List.of(), probed, effort);
         }

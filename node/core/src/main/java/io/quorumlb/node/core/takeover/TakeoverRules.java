@@ -1,6 +1,7 @@
 package io.quorumlb.node.core.takeover;
 
-import io.quorumlb.consensus.log.DiskLatency;
+import static io.quorumlb.node.core.ranking.PeerPathProbe.isDead;
+
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
@@ -12,10 +13,9 @@ import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.LinkTargets;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.ranking.PeerPathProbe;
-import io.quorumlb.node.core.ranking.state.PeerPathState;
-import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.takeover.state.ProbeRound;
 import io.quorumlb.node.core.takeover.state.SegmentAddress;
 import io.quorumlb.node.core.takeover.state.Standalone;
@@ -31,9 +31,6 @@ import java.util.function.Predicate;
  * from a cut that spares its router, so every sign of life is a veto.
  */
 final class TakeoverRules {
-    /** An election that can succeed has ended by then. With the rounds of probes, a takeover needs 3 s without a leader. */
-    private static final Duration LEADERLESS_MIN = Duration.ofMillis(1500);
-
     /** Longer than the leader waits for an owner that has just started. */
     private static final Duration HOLD_WITH_LEADER_MAX = Duration.ofSeconds(30);
 
@@ -63,29 +60,17 @@ final class TakeoverRules {
     /** Returns true if the node should look for addresses, because no quorum will assign them soon. */
     static boolean lacksQuorum(StepContext step) {
         return (step.log().isLeaderless()
-                        && step.now.reached(step.log().leadershipSince().plus(LEADERLESS_MIN)))
-                || needsSlowVoter(step);
+                        && step.now.reached(step.log().leadershipSince().plus(TrafficTimers.ELECTION)))
+                || hasLostMajority(step);
     }
 
-    /** Returns true if a node has died, and each commit now waits for a slow disk. A failover can then take a minute. */
-    private static boolean needsSlowVoter(StepContext step) {
-        if (step.gateways().paths().keySet().stream().noneMatch(node -> isDead(step, node))) {
-            return false;
-        }
-        List<NodeId> alive = step.settings().voters().stream()
-                .filter(node -> !isDead(step, node))
-                .toList();
-        int majority = step.settings().majority();
-        return alive.size() >= majority
-                && alive.stream().filter(node -> !hasSlowDisk(step, node)).count() < majority;
-    }
-
-    private static boolean hasSlowDisk(StepContext step, NodeId node) {
-        return node.equals(step.settings().self())
-                ? step.log().health().disk() != DiskLatency.NORMAL
-                : heard(step, node)
-                        .flatMap(report -> report.condition(FindingCode.DISK_SLOW))
-                        .isPresent();
+    /** Returns true if too many voters are dead for a quorum. Raft takes up to a second to notice that. */
+    private static boolean hasLostMajority(StepContext step) {
+        return !step.gateways().paths().isEmpty()
+                && step.settings().voters().stream()
+                                .filter(node -> !isDead(step, node))
+                                .count()
+                        < step.settings().majority();
     }
 
     /** Returns the reason why the node takes no address over now, as a predicate; empty if it may. */
@@ -121,7 +106,7 @@ final class TakeoverRules {
         int unheard = 0;
         for (NodeId node : step.settings().nodes()) {
             Optional<NodeReport> report = heard(step, node);
-            if (report.filter(TakeoverRules::hasLeader).isPresent() && !needsSlowVoter(step)) {
+            if (report.filter(TakeoverRules::hasLeader).isPresent()) {
                 return Optional.of("hears %s, which has a leader".formatted(node));
             }
             if (report.filter(it -> it.appliedIndex() > step.log().appliedIndex())
@@ -170,17 +155,13 @@ final class TakeoverRules {
 
     /** Returns true if this node or a peer has a leader, which will soon assign the addresses. */
     static boolean knowsOfLeader(StepContext step) {
-        if (needsSlowVoter(step)) {
+        if (hasLostMajority(step)) {
             return false;
         }
         return !step.log().isLeaderless()
                 || step.settings().nodes().stream()
                         .flatMap(node -> heard(step, node).stream())
                         .anyMatch(TakeoverRules::hasLeader);
-    }
-
-    static boolean isDead(StepContext step, NodeId node) {
-        return PeerPathProbe.silent(step, node) && PeerPathProbe.finding(step, node) == PeerPathState.Result.DEAD;
     }
 
     private boolean isSwitchUsable() {
@@ -192,6 +173,7 @@ final class TakeoverRules {
     /** Returns true if the node should probe an address. Those that it cannot take still show whether their owner lives. */
     boolean watches(SegmentAddress target) {
         return !switchResponds.test(target.address())
+                && !step.takeover().succeeded().containsKey(target.address())
                 && (standalone.isOn() || standalone.forced() || isDead(step, target.owner()));
     }
 
@@ -211,6 +193,7 @@ final class TakeoverRules {
             return canServe(target);
         }
         return canServe(target)
+                && !needsLease(target)
                 && (standalone.mode() == Standalone.Mode.KEEPS_FLOWS
                         || step.announcement().owned().contains(target.address()))
                 && reachesMember(target.address());
@@ -251,7 +234,7 @@ final class TakeoverRules {
         if (switchResponds.test(target.address())) {
             return false; // It has become the committed owner.
         }
-        if (!canServe(target)) {
+        if (!canServe(target) || needsLease(target)) {
             return false;
         }
         return step.takeover()
@@ -267,12 +250,21 @@ final class TakeoverRules {
                         step.network().view(), SegmentAddresses.link(step, target.segment()), address)) {
             return false;
         }
-        // Without a quorum no node has a lease, and another one may get it first.
-        return !target.isVip()
-                || (switchForwards.test(address)
-                        && !isWithdrawn(address)
-                        && cluster.model().listenersOn(address).stream()
-                                .noneMatch(listener -> cluster.model().isSinglePrimary(listener.poolId())));
+        return !target.isVip() || (switchForwards.test(address) && !isWithdrawn(address));
+    }
+
+    /** Without a quorum no node has a lease, and another one may get it first. */
+    private boolean needsLease(SegmentAddress target) {
+        return cluster.model().listenersOn(target.address()).stream()
+                .anyMatch(listener -> cluster.model().isSinglePrimary(listener.poolId()));
+    }
+
+    /** Returns true if the node is able and permitted to answer for an address ahead of its commit. */
+    boolean maySucceed(SegmentAddress target) {
+        return step.log().caughtUp()
+                && cluster.allowsProvisionalTakeover()
+                && !switchResponds.test(target.address())
+                && canServe(target);
     }
 
     private boolean isWithdrawn(IpAddress vip) {

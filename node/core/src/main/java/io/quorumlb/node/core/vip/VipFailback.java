@@ -7,9 +7,6 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.node.core.path.FreshResults;
 import io.quorumlb.node.core.ranking.NodeRanking;
-import io.quorumlb.node.core.ranking.Rank;
-import io.quorumlb.node.core.ranking.state.FailbackDelay;
-import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.List;
@@ -32,7 +29,6 @@ final class VipFailback {
     private final NodeRanking ranking;
     private final VipPlan plan;
     private final VipPreferences preferences;
-    private final SortedMap<FailbackDelay.Key, FailbackDelay> delays;
 
     /** The node to which a part of each group has failed over in this check, by the group's first VIP. */
     private final SortedMap<IpAddress, NodeId> failedOverTo = new TreeMap<>();
@@ -49,32 +45,13 @@ final class VipFailback {
         this.ranking = ranking;
         this.plan = plan;
         this.preferences = plan.preferences();
-        this.delays = new TreeMap<>();
-        step.gateways()
-                .vipFailover()
-                .failbackDelays()
-                .forEach((key, delay) -> model.vipGroupOf(key.group())
-                        .filter(_ ->
-                                !delay.isExpired(now) && ranking.forwarders().contains(key.node()))
-                        .ifPresent(group -> delays.put(
-                                key(group, key.node()),
-                                delay.observed(
-                                        preferences.obstacle(group, key.node()).isEmpty(), now))));
     }
 
-    /** Returns the delays for the next check. */
-    SortedMap<FailbackDelay.Key, FailbackDelay> delays() {
-        return delays;
-    }
-
-    /** Records that the plan has taken a VIP from an owner of the given rank. */
-    void onFailover(IpAddress vip, NodeId from, Rank rank) {
-        model.vipGroupOf(vip).ifPresent(group -> {
-            failedOverTo.putIfAbsent(group.vips().getFirst(), plan.owner(vip).orElseThrow());
-            if (rank.inService().fitness() != Fitness.FIT) {
-                delays.merge(key(group, from), FailbackDelay.FIRST, (delay, _) -> delay.failedAgain(now));
-            }
-        });
+    /** Records that the plan has taken a VIP from its owner. */
+    void onFailover(IpAddress vip) {
+        model.vipGroupOf(vip)
+                .ifPresent(group -> failedOverTo.putIfAbsent(
+                        group.vips().getFirst(), plan.owner(vip).orElseThrow()));
     }
 
     /** Returns the groups of these VIPs that are not wholly on their first preferred node. */
@@ -91,7 +68,7 @@ final class VipFailback {
     Optional<String> move(VipGroup group) {
         Optional<NodeId> target = targets(group)
                 .takeWhile(node -> !ownsAll(node, group))
-                .filter(node -> (node.equals(failedOverTo.get(group.vips().getFirst())) || isStable(node, group))
+                .filter(node -> (node.equals(failedOverTo.get(group.vips().getFirst())) || ranking.isRecovered(node))
                         && preferences.obstacle(group, node).isEmpty()
                         && group.vips().stream()
                                 .allMatch(vip -> plan.obstacle(node, vip).isEmpty())
@@ -147,16 +124,7 @@ final class VipFailback {
                 group.preferredNodes().stream(), united ? Stream.empty() : preferences.order(group).stream());
     }
 
-    private boolean isStable(NodeId node, VipGroup group) {
-        FailbackDelay delay = delays.get(key(group, node));
-        return ranking.isSettled(node) && (delay == null || delay.isOver(now));
-    }
-
     private boolean ownsAll(NodeId node, VipGroup group) {
         return preferences.elsewhere(group, node).findFirst().isEmpty();
-    }
-
-    private static FailbackDelay.Key key(VipGroup group, NodeId node) {
-        return new FailbackDelay.Key(group.vips().getFirst(), node);
     }
 }

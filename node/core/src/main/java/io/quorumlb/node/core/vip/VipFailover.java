@@ -14,6 +14,7 @@ import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalKey;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
+import io.quorumlb.node.core.ranking.HoldDowns;
 import io.quorumlb.node.core.ranking.NodeHistories;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.ranking.Rank;
@@ -109,13 +110,6 @@ public final class VipFailover {
         }
     }
 
-    /** Makes the leader's next check due, because a failover would wait for it. */
-    public static void checkAtOnce(StepContext step) {
-        if (Proposals.leads(step)) {
-            update(step, step.gateways().vipFailover().withNextCheck(CheckTimer.at(step.now)));
-        }
-    }
-
     /** Reports the times of the next check, and those at which a VIP has been unanswered for too long. */
     public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
         VipFailoverState state = step.gateways().vipFailover();
@@ -150,7 +144,6 @@ public final class VipFailover {
         var next = before.with()
                 .scan(Optional.of(new VipScan(committed, services, unserved)))
                 .unanswered(timers)
-                .failbackDelays(failback.delays())
                 .plannedInputs(command.isPresent() ? DecisionInputs.NOTHING : inputs);
         command.ifPresent(proposal -> {
             next.proposedFrom(Optional.of(cluster.ownership()));
@@ -163,7 +156,6 @@ public final class VipFailover {
         List<Object> inputs = new ArrayList<>(
                 List.of(step.settings(), cluster, hearsMajority, step.paths().fresh()));
         inputs.addAll(ranking.inputs());
-        step.gateways().vipFailover().failbackDelays().values().forEach(delay -> inputs.add(delay.isOver(step.now)));
         return new DecisionInputs(inputs);
     }
 
@@ -200,7 +192,12 @@ public final class VipFailover {
                 unserved.add(vip);
                 if (mayJudge(node) && plan.failOver(vip, rank)) {
                     reasons.add(node + " " + rank.reason());
-                    failback.onFailover(vip, node, rank);
+                    failback.onFailover(vip);
+                    if (rank.has(UNSERVED)
+                            && !ranking.isGone(node)
+                            && cluster.nodes().isForwarding(node)) {
+                        HoldDowns.record(step, node, new NodeFault(UNSERVED, true, rank.reason()));
+                    }
                     if (ranking.isGone(node)) {
                         lost.add(node);
                     }

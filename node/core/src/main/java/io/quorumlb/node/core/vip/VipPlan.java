@@ -13,6 +13,7 @@ import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.report.state.GatewayReport;
 import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.Comparator;
 import java.util.List;
@@ -60,7 +61,19 @@ public final class VipPlan {
 
     /** Returns an empty plan, based on one node's view of the cluster. */
     public static VipPlan of(NodeState state, MonotonicTime now) {
-        return new VipPlan(state.cluster(), NodeRanking.of(state, now));
+        return new VipPlan(state.cluster(), NodeRanking.of(state, now).forOperator());
+    }
+
+    /** Returns the nodes to which a leader would move the VIPs of dead nodes. */
+    public static SortedMap<IpAddress, NodeId> successors(StepContext step, SortedSet<NodeId> dead) {
+        NodeRanking ranking = NodeRanking.withoutLeader(step);
+        var plan = new VipPlan(step.log().cluster(), ranking);
+        plan.cluster.vipOwners().forEach((vip, owner) -> {
+            if (dead.contains(owner.node())) {
+                var _ = plan.failOver(vip, ranking.confirmedRank(owner.node(), vip));
+            }
+        });
+        return plan.moves();
     }
 
     /** Returns the new owners of the VIPs that the plan moves. */

@@ -13,7 +13,8 @@ class PeerPathStateTest {
     void nodeStaysDeadAfterSevenYearsOfProbes() {
         var now = new MonotonicTime(0);
         Duration period = Duration.ofMillis(100);
-        PeerPathState next = new PeerPathState(now, period, Integer.MAX_VALUE, Integer.MAX_VALUE, Optional.of(now))
+        PeerPathState next = new PeerPathState(
+                        now, period, Integer.MAX_VALUE, Integer.MAX_VALUE, Optional.of(now), false)
                 .probeSent(now, period)
                 .withResult(false, now.plus(Duration.ofDays(7 * 365)));
 

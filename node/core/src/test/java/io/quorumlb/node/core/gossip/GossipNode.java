@@ -11,6 +11,7 @@ import io.quorumlb.node.core.NodeDriver;
 import io.quorumlb.node.core.gossip.state.EntryContent;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
+import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.gossip.state.Heartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
@@ -61,7 +62,16 @@ final class GossipNode {
         SortedMap<Duration, Duration> bounds = new TreeMap<>();
         bounds.put(INTERVAL, BOUND);
         return new Heartbeat(
-                owner, incarnation, sequence, version, age, bounds, new TreeMap<>(), Duration.ZERO, UnknownBytes.NONE);
+                owner,
+                incarnation,
+                sequence,
+                version,
+                age,
+                bounds,
+                new TreeMap<>(),
+                Duration.ZERO,
+                GossipState.PERIOD,
+                UnknownBytes.NONE);
     }
 
     /** The whole record of a node that has found member 1, the version being that of this. */

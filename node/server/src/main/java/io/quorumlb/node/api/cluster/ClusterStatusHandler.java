@@ -48,6 +48,7 @@ public final class ClusterStatusHandler {
                 .setSlotFunction(WireEnums.SLOT_FUNCTION.toWire(state.cluster().slotFunction()))
                 .setFeatureLevel(state.cluster().featureLevel())
                 .setRedundancy(redundancy(state, now))
+                .setFailoverTimeMillis(state.cluster().failoverTime().millis())
                 .setFeatureLevelHeldBy(FeatureLevelUpgrade.heldBy(state, now));
         if (state.cluster().supports(Feature.PROVISIONAL_TAKEOVER)) {
             response.setProvisionalTakeover(state.cluster().allowsProvisionalTakeover());

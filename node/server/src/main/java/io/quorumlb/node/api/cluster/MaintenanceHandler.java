@@ -17,7 +17,7 @@ import io.quorumlb.node.api.request.NodeNames;
 import io.quorumlb.node.api.write.WritePlan;
 import io.quorumlb.node.core.departure.Departure;
 import io.quorumlb.node.core.departure.DepartureGuards;
-import io.quorumlb.node.core.gateway.GatewayFailback;
+import io.quorumlb.node.core.gateway.GatewayAssignment;
 import io.quorumlb.node.core.query.RemainingNodes;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
@@ -81,7 +81,7 @@ public final class MaintenanceHandler {
     private Command command(NodeState state, NodeId node, SetNodeMaintenanceRequest request, Origin origin) {
         String by = origin.author().map(author -> author.caller().name()).orElse("");
         if (!request.getMaintenance()) {
-            return GatewayFailback.skipDelay(state, node, now())
+            return GatewayAssignment.skipHoldDown(state, node, now())
                     .orElseGet(() -> new Command.SetMaintenance(node, Service.IN, "", by, new TreeSet<>(), 0));
         }
         RemainingNodes remaining = RemainingNodes.without(state, node, now());

@@ -107,6 +107,7 @@ final class WatchCodec {
             case ClusterChange.SlotFunctionChanged(var function) ->
                 event.setSlotFunction(WireEnums.SLOT_FUNCTION.toWire(function));
             case ClusterChange.ProvisionalTakeoverChanged(boolean enabled) -> event.setProvisionalTakeover(enabled);
+            case ClusterChange.FailoverTimeChanged(var time) -> event.setFailoverTimeMillis(time.millis());
             case ClusterChange.FeatureLevelChanged(int level) -> event.setFeatureLevel(level);
             case ClusterChange.TimersChanged(String pool, String member, var timers) ->
                 event.setTimers(

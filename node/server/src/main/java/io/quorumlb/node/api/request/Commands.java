@@ -3,6 +3,7 @@ package io.quorumlb.node.api.request;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.consensus.model.Guard;
 import io.quorumlb.consensus.model.GuardOverride;
 import io.quorumlb.consensus.model.Listener;
@@ -33,6 +34,7 @@ import io.quorumlb.proto.v1.DeleteSegmentRequest;
 import io.quorumlb.proto.v1.EmptyPolicy;
 import io.quorumlb.proto.v1.HashAlgorithm;
 import io.quorumlb.proto.v1.OverrideGuardsRequest;
+import io.quorumlb.proto.v1.SetFailoverTimeRequest;
 import io.quorumlb.proto.v1.SetHealthMonitorRequest;
 import io.quorumlb.proto.v1.SetLabelsRequest;
 import io.quorumlb.proto.v1.SetListenerWhenEmptyRequest;
@@ -208,6 +210,14 @@ public final class Commands {
             throw ApiErrors.invalid("enabled", "enabled is required");
         }
         return new Command.SetProvisionalTakeover(request.getEnabled());
+    }
+
+    public static Command of(SetFailoverTimeRequest request) {
+        try {
+            return new Command.SetFailoverTime(FailoverTime.ofMillis(request.getFailoverTimeMillis()));
+        } catch (IllegalArgumentException e) {
+            throw ApiErrors.invalid("failover_time_millis", String.valueOf(e.getMessage()));
+        }
     }
 
     public static Command of(SetListenerWhenEmptyRequest request) {

@@ -46,6 +46,7 @@ public final class AuditChanges {
                 || command instanceof Command.RemoveNode
                 || command instanceof Command.SetMaintenance
                 || command instanceof Command.SetSlotFunction
+                || command instanceof Command.SetFailoverTime
                 || command instanceof Command.SetProvisionalTakeover)) {
             return List.of();
         }
@@ -59,6 +60,11 @@ public final class AuditChanges {
         fields.add(new AuditChange(
                 "cluster", "slot_function", lowerCaseName(before.slotFunction()), lowerCaseName(after.slotFunction())));
         fields.add(new AuditChange("cluster", "provisional_takeover", takeover(before), takeover(after)));
+        fields.add(new AuditChange(
+                "cluster",
+                "failover_time",
+                before.failoverTime().millis() + "ms",
+                after.failoverTime().millis() + "ms"));
         for (NodeId node : nodes) {
             fields.add(nodeField(
                     before, after, node, "address", one -> one.address().toString()));

@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.RequestCache;
 import io.quorumlb.consensus.model.AdminState;
+import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.consensus.model.IdMap;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
@@ -116,7 +117,8 @@ final class GossipTrafficBench {
                 List.of(),
                 IdMap.empty(),
                 false,
-                0);
+                0,
+                FailoverTime.DEFAULT);
     }
 
     private void send(NodeId from, NodeId to, GossipMessage message) {

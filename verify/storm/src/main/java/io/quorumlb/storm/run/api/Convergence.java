@@ -87,7 +87,7 @@ public final class Convergence {
         return Optional.empty();
     }
 
-    /** Also ends the failback delay, which would grow with every round. */
+    /** Also ends the hold-down, which would grow with every round. */
     private Optional<String> gatewayProblem(ListSegmentsResponse segments) {
         Optional<Gateway> away = segments.getSegmentsList().stream()
                 .flatMap(segment -> segment.getGatewaysList().stream())

@@ -30,8 +30,8 @@ final class WritesTest {
             Set.of("AddNode", "ReplaceNode", "RemoveNode", "SetNodeMaintenance", "SetNodeRole");
 
     /** Two end or wait for the connections that the checker expects to last. A storm keeps the default takeover, and lbctl records its backups. */
-    private static final Set<String> NOT_DRAWN =
-            Set.of("ResetClientConnections", "StepMemberRun", "SetProvisionalTakeover", "RecordBackup");
+    private static final Set<String> NOT_DRAWN = Set.of(
+            "ResetClientConnections", "StepMemberRun", "SetProvisionalTakeover", "SetFailoverTime", "RecordBackup");
 
     /** These commit the commands of Apply and DeleteCascade. */
     private static final Set<String> SERVICE_WRITES = Set.of("CreateService", "UpdateService", "DeleteService");

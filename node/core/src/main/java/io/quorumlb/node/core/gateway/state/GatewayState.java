@@ -4,7 +4,6 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.memo.DecisionInputs;
-import io.quorumlb.node.core.ranking.state.FailbackDelay;
 import io.quorumlb.node.core.ranking.state.NodeStability;
 import io.quorumlb.node.core.ranking.state.PeerPathState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -23,7 +22,6 @@ import java.util.TreeMap;
  * @param paths the datapath probe results for silent nodes
  * @param suspects the same for running nodes whose switch may hang
  * @param stability the recent stability of each node
- * @param failbackDelays the nodes whose gateways have failed over recently
  * @param advertisements the gateway addresses and VIPs that this node advertises
  * @param advertisedInputs the inputs from which the advertisements were last updated
  * @param nextAdvertisement the time at which the next advertisement is due; empty if all were sent
@@ -39,7 +37,6 @@ public record GatewayState(
         SortedMap<NodeId, PeerPathState> paths,
         SortedMap<NodeId, PeerPathState> suspects,
         SortedMap<NodeId, NodeStability> stability,
-        SortedMap<NodeId, FailbackDelay> failbackDelays,
         SortedMap<IpAddress, GatewayArpState> advertisements,
         DecisionInputs advertisedInputs,
         Optional<MonotonicTime> nextAdvertisement,
@@ -54,14 +51,12 @@ public record GatewayState(
         suspects = Collections.unmodifiableSortedMap(suspects);
         // An unmodifiable map keeps its identity, which makes comparisons cheap.
         stability = Collections.unmodifiableSortedMap(stability);
-        failbackDelays = Collections.unmodifiableSortedMap(failbackDelays);
         advertisements = Collections.unmodifiableSortedMap(advertisements);
     }
 
     public static GatewayState initial(MonotonicTime now) {
         return new GatewayState(
                 now,
-                new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),

@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param bounds the maximum observation age at the heartbeat, for every probe interval in use
  * @param peers the age of each peer's record at the owner, at the heartbeat
  * @param readBackAge the age of the owner's last successful flow dump, at the heartbeat
+ * @param next the time from this heartbeat to the next
  * @param extra fields added by a later version
  */
 public record Heartbeat(
@@ -29,6 +30,7 @@ public record Heartbeat(
         SortedMap<Duration, Duration> bounds,
         SortedMap<NodeId, Duration> peers,
         Duration readBackAge,
+        Duration next,
         UnknownBytes extra) {
     public Heartbeat {
         bounds = Collections.unmodifiableSortedMap(new TreeMap<>(bounds));
@@ -37,7 +39,8 @@ public record Heartbeat(
 
     /** Returns this heartbeat with the time added to its age. */
     public Heartbeat agedBy(Duration time) {
-        return new Heartbeat(owner, incarnation, sequence, version, age.plus(time), bounds, peers, readBackAge, extra);
+        return new Heartbeat(
+                owner, incarnation, sequence, version, age.plus(time), bounds, peers, readBackAge, next, extra);
     }
 
     /** Returns true if this heartbeat supersedes the other one of the same owner. */

@@ -105,6 +105,14 @@ public record PeerRecord(
         return covering.map(received -> received.age(now).minus(received.queued()));
     }
 
+    /** Returns the silence that is no sign of a fault: until the announced heartbeat, or one period through a relay. */
+    public Duration expectedSilence() {
+        return covering.map(ReceivedHeartbeat::heartbeat)
+                .filter(heartbeat -> heartbeat.owner().equals(via))
+                .map(Heartbeat::next)
+                .orElse(GossipState.PERIOD);
+    }
+
     /** Returns the owner's report with current ages; empty until enough of the record has arrived. */
     public Optional<NodeRecord> asOf(MonotonicTime now) {
         return covering.flatMap(received -> report.map(nodeReport -> new NodeRecord(

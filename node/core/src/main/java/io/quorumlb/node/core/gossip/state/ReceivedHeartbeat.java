@@ -21,6 +21,11 @@ public record ReceivedHeartbeat(Heartbeat heartbeat, MonotonicTime at, Duration 
         return heartbeat.age().plus(now.since(at));
     }
 
+    /** Returns the time at which the next heartbeat is due, if this one came without delay. */
+    public MonotonicTime nextDue() {
+        return at.plus(heartbeat.next());
+    }
+
     public Heartbeat asOf(MonotonicTime now) {
         return heartbeat.agedBy(now.since(at));
     }

@@ -16,12 +16,10 @@ import java.util.TreeMap;
  * Whether this node is fit to receive traffic.
  *
  * @param nextCheck the time of the next check
- * @param faults the faults that keep it from forwarding as committed, or have just ended
+ * @param faults the faults that keep it from forwarding as committed
  * @param missed the eligible members that it sees down although the others do not all agree, by ID
- * @param healthySince the time since which its checks have continuously matched the committed state; empty otherwise,
- *     and unless it has asked to leave
  * @param wantsOut the reason why it asks to leave service; empty if it does not
- * @param returning true from the end of its recovery period until it is back in service
+ * @param returning true from the end of its hold-down until it is back in service
  * @param blind the nodes that cannot reach any member of a pool that the others see up
  * @param witnessGaps the members that this node cannot check as a witness
  * @param stop empty unless the controller was asked to exit
@@ -33,7 +31,6 @@ public record ServiceState(
         MonotonicTime nextCheck,
         SortedMap<NodeFault.Kind, FaultTimer> faults,
         SortedMap<Integer, MissedMember> missed,
-        Optional<MonotonicTime> healthySince,
         String wantsOut,
         boolean returning,
         SortedMap<NodeId, BlindObserver> blind,
@@ -53,7 +50,6 @@ public record ServiceState(
                 now,
                 new TreeMap<>(),
                 new TreeMap<>(),
-                Optional.empty(),
                 "",
                 false,
                 new TreeMap<>(),
@@ -66,17 +62,14 @@ public record ServiceState(
     /** Returns the faults for the node's report, worst first. */
     public List<NodeFault> reportedFaults() {
         return faults.values().stream()
-                .filter(timer -> timer.reportedUntil().isPresent())
+                .filter(FaultTimer::reported)
                 .map(FaultTimer::fault)
                 .toList();
     }
 
-    /** Returns the faults that have not ended, including those that are too new to report. */
+    /** Returns all faults, including those that are too new to report. */
     public List<NodeFault> presentFaults() {
-        return faults.values().stream()
-                .filter(timer -> timer.since().isPresent())
-                .map(FaultTimer::fault)
-                .toList();
+        return faults.values().stream().map(FaultTimer::fault).toList();
     }
 
     public ServiceState leaving(String reason) {

@@ -22,6 +22,7 @@ import java.util.TreeMap;
  * @param earlier the previous sample, at least one second older
  * @param olderActiveAt by pool, the last time at which a connection that predates a handover was active
  * @param droppedAt the last time at which each drop counter increased
+ * @param underTraffic true if a listener has received a packet between the two samples
  */
 public record CounterState(
         FlowCounters counters,
@@ -29,7 +30,8 @@ public record CounterState(
         Optional<Sample> later,
         Optional<Sample> earlier,
         SortedMap<Integer, MonotonicTime> olderActiveAt,
-        SortedMap<FlowCounterKey.Dropped, MonotonicTime> droppedAt) {
+        SortedMap<FlowCounterKey.Dropped, MonotonicTime> droppedAt,
+        boolean underTraffic) {
     public CounterState {
         droppedAt = Collections.unmodifiableSortedMap(droppedAt);
         olderActiveAt = Collections.unmodifiableSortedMap(olderActiveAt);
@@ -50,7 +52,8 @@ public record CounterState(
                 Optional.empty(),
                 Optional.empty(),
                 new TreeMap<>(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                false);
     }
 
     public CounterState read(FlowCounters next, MonotonicTime now) {
@@ -63,9 +66,22 @@ public record CounterState(
                         Optional.of(new Sample(next.totals(), now)),
                         later,
                         olderActivity(next, now),
-                        dropActivity(next, now))
+                        dropActivity(next, now),
+                        later.filter(sample -> hasReceived(sample, next)).isPresent())
                 : new CounterState(
-                        next, Optional.of(now), later, earlier, olderActivity(next, now), dropActivity(next, now));
+                        next,
+                        Optional.of(now),
+                        later,
+                        earlier,
+                        olderActivity(next, now),
+                        dropActivity(next, now),
+                        underTraffic);
+    }
+
+    private static boolean hasReceived(Sample before, FlowCounters next) {
+        return next.totals().entrySet().stream()
+                .anyMatch(total -> total.getKey() instanceof FlowCounterKey.Received
+                        && !total.getValue().equals(before.totals.getOrDefault(total.getKey(), PacketCount.ZERO)));
     }
 
     /** The first dump of a controller may show drops of any age, so only an increase counts. */
@@ -104,7 +120,7 @@ public record CounterState(
     public CounterState averagedSince(CounterState start) {
         return start.later.isEmpty() || start.later.map(Sample::at).equals(later.map(Sample::at))
                 ? this
-                : new CounterState(counters, readAt, later, start.later, olderActiveAt, droppedAt);
+                : new CounterState(counters, readAt, later, start.later, olderActiveAt, droppedAt, underTraffic);
     }
 
     /** Returns the counters that have a rate, in one pass over both samples. */

@@ -1,7 +1,6 @@
 package io.quorumlb.node.core.path.state;
 
 import io.quorumlb.node.core.report.state.NodeFault;
-import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -12,8 +11,8 @@ import java.util.function.Supplier;
  * @param confirmed true once these rounds have outlasted the age of the peers' reports
  * @param reason a predicate for the node's name
  */
-public record LinkVerdict(int rounds, boolean confirmed, String reason, Optional<ReturnDelay> returnDelay) {
-    public static final LinkVerdict NONE = new LinkVerdict(0, false, "", Optional.empty());
+public record LinkVerdict(int rounds, boolean confirmed, String reason) {
+    public static final LinkVerdict NONE = new LinkVerdict(0, false, "");
 
     /** The result of one round's comparison. */
     public enum Comparison {
@@ -24,29 +23,16 @@ public record LinkVerdict(int rounds, boolean confirmed, String reason, Optional
     }
 
     /** Returns the verdict after a round; {@code required} rounds confirm it. */
-    public LinkVerdict after(Comparison comparison, int required, Supplier<String> description, MonotonicTime now) {
+    public LinkVerdict after(Comparison comparison, int required, Supplier<String> description) {
         return switch (comparison) {
-            case WORSE ->
-                new LinkVerdict(Math.min(rounds + 1, required), rounds + 1 >= required, description.get(), returnDelay);
-            case NOT_WORSE ->
-                rounds == 0
-                        ? this
-                        : new LinkVerdict(
-                                0,
-                                false,
-                                reason,
-                                confirmed ? Optional.of(ReturnDelay.after(returnDelay, now)) : returnDelay);
+            case WORSE -> new LinkVerdict(Math.min(rounds + 1, required), rounds + 1 >= required, description.get());
+            case NOT_WORSE -> NONE;
             case UNKNOWN -> this;
         };
     }
 
-    /** Returns the node's fault, which is unconfirmed before the confirmation and during the return delay. */
-    public Optional<NodeFault> fault(NodeFault.Kind kind, MonotonicTime now) {
-        if (rounds > 0) {
-            return Optional.of(new NodeFault(kind, confirmed, reason));
-        }
-        return returnDelay
-                .filter(delay -> delay.isRunning(now))
-                .map(_ -> new NodeFault(kind, false, "is recovering: it " + reason));
+    /** Returns the node's fault; empty if the link is not worse. */
+    public Optional<NodeFault> fault(NodeFault.Kind kind) {
+        return rounds > 0 ? Optional.of(new NodeFault(kind, confirmed, reason)) : Optional.empty();
     }
 }

@@ -34,7 +34,6 @@ public record PathHistory(
         Optional<Failure> failure,
         int watchers,
         Optional<MonotonicTime> lossyUntil,
-        Optional<ReturnDelay> returnDelay,
         int mtu,
         Optional<MonotonicTime> sizeCheckedAt,
         boolean mtuInDoubt,
@@ -50,7 +49,6 @@ public record PathHistory(
             Optional.empty(),
             0,
             Optional.empty(),
-            Optional.empty(),
             0,
             Optional.empty(),
             false,
@@ -61,7 +59,7 @@ public record PathHistory(
 
     /** The paths that may appear in the node's report or in its faults. */
     public static final IdFilter<PathHistory> NOTEWORTHY =
-            new IdFilter<>(path -> path.failure.isPresent() || path.isWatched() || path.returnDelay.isPresent());
+            new IdFilter<>(path -> path.failure.isPresent() || path.isWatched());
 
     /** The paths on which clients' SYNs await their SYN-ACKs. */
     public static final IdFilter<PathHistory> AWAITING = new IdFilter<>(path -> path.awaited.isPresent());
@@ -171,9 +169,6 @@ public record PathHistory(
                 Optional.empty(),
                 watchers,
                 chance ? Optional.of(now.plus(LOSSY_FOR)) : lossyUntil,
-                isConfirmed()
-                        ? Optional.of(ReturnDelay.after(returnDelay, now))
-                        : returnDelay.filter(delay -> !delay.isForgotten(now)),
                 announcedMtu,
                 sizeCheckedAt,
                 mtuInDoubt,

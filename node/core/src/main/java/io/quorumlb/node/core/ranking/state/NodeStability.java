@@ -1,20 +1,24 @@
 package io.quorumlb.node.core.ranking.state;
 
+import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The recent history of a node, as this node has observed it.
  *
  * @param since the start of each state that the node is in
  * @param appliedIndex its last reported Raft index while it is {@link State#BEHIND}; otherwise 0
+ * @param holdDowns its recent faults
  */
-public record NodeStability(SortedMap<State, MonotonicTime> since, long appliedIndex) {
-    public static final NodeStability NONE = new NodeStability(new TreeMap<>(), 0);
+public record NodeStability(
+        SortedMap<State, MonotonicTime> since, long appliedIndex, SortedMap<NodeFault.Kind, HoldDown> holdDowns) {
+    public static final NodeStability NONE = new NodeStability(new TreeMap<>(), 0, new TreeMap<>());
 
     /** The states whose duration matters. */
     public enum State {
@@ -37,6 +41,7 @@ public record NodeStability(SortedMap<State, MonotonicTime> since, long appliedI
 
     public NodeStability {
         since = Collections.unmodifiableSortedMap(since);
+        holdDowns = Collections.unmodifiableSortedMap(holdDowns);
     }
 
     /** Returns true if the node has been in a state for at least the given time. */
@@ -45,9 +50,17 @@ public record NodeStability(SortedMap<State, MonotonicTime> since, long appliedI
         return start != null && now.reached(start.plus(time));
     }
 
-    /** Returns this history with the failback delay restarted. */
+    /** Returns this history with its steady time restarted. */
     public NodeStability unsteady() {
-        return new NodeStability(new TreeMap<>(since.headMap(State.STEADY)), appliedIndex);
+        return new NodeStability(new TreeMap<>(since.headMap(State.STEADY)), appliedIndex, holdDowns);
+    }
+
+    public NodeStability withHoldDowns(SortedMap<NodeFault.Kind, HoldDown> other) {
+        return new NodeStability(since, appliedIndex, other);
+    }
+
+    public Stream<HoldDown> runningHoldDowns(MonotonicTime now) {
+        return holdDowns.values().stream().filter(holdDown -> holdDown.isRunning(now));
     }
 
     public Optional<MonotonicTime> steadySince() {

@@ -1,7 +1,10 @@
 package io.quorumlb.node.core.ranking.state;
 
+import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,11 +15,22 @@ import java.util.Optional;
  * @param probesSent the number of probes sent
  * @param failures the number of consecutive timeouts
  * @param respondedAt the time of the last response
+ * @param adopted true if a peer has found the datapath dead
  */
 public record PeerPathState(
-        MonotonicTime probedAt, Duration period, long probesSent, long failures, Optional<MonotonicTime> respondedAt) {
-    /** One lost packet does not mean a dead node. */
-    public static final int FAILURE_THRESHOLD = 3;
+        MonotonicTime probedAt,
+        Duration period,
+        long probesSent,
+        long failures,
+        Optional<MonotonicTime> respondedAt,
+        boolean adopted) {
+    /** Probes overlap: after the first window, an unanswered one times out after this many periods. */
+    private static final int TIMEOUT_PERIODS = 3;
+
+    private static final Duration PERIOD_MIN = Duration.ofMillis(100);
+
+    /** The period after a response, which stays valid for much longer. */
+    private static final Duration RESPONDING_PERIOD = Duration.ofMillis(200);
 
     /**
      * A firewall that rejects the probe responds only once a second per source, so a response stays valid until the
@@ -32,14 +46,14 @@ public record PeerPathState(
     }
 
     public static PeerPathState first(MonotonicTime now) {
-        return new PeerPathState(now, Duration.ZERO, 0, 0, Optional.empty());
+        return new PeerPathState(now, Duration.ZERO, 0, 0, Optional.empty(), false);
     }
 
     public Result result() {
-        if (failures >= FAILURE_THRESHOLD) {
+        if (failures >= TrafficTimers.PROBES) {
             return Result.DEAD;
         }
-        return respondedAt.isPresent() ? Result.ANSWERS : Result.UNDECIDED;
+        return respondedAt.isPresent() ? Result.ANSWERS : adopted ? Result.DEAD : Result.UNDECIDED;
     }
 
     /**
@@ -54,21 +68,45 @@ public record PeerPathState(
         return probedAt.plus(period);
     }
 
-    public PeerPathState probeSent(MonotonicTime now, Duration nextPeriod) {
-        return new PeerPathState(now, nextPeriod, probesSent + 1, failures, respondedAt);
+    /** Returns the timeout of the next probe. The first ones all expire at the end of the window. */
+    public Duration timeout(Duration window) {
+        return isInWindow()
+                ? window.multipliedBy(TrafficTimers.PROBES - probesSent).dividedBy(TrafficTimers.PROBES)
+                : laterPeriod(window).multipliedBy(TIMEOUT_PERIODS);
     }
 
-    public PeerPathState withPeriod(Duration other) {
-        return new PeerPathState(probedAt, other, probesSent, failures, respondedAt);
+    public PeerPathState probeSent(MonotonicTime now, Duration window) {
+        Duration next = isInWindow() ? window.dividedBy(TrafficTimers.PROBES) : laterPeriod(window);
+        return new PeerPathState(now, next, probesSent + 1, failures, respondedAt, adopted);
+    }
+
+    private boolean isInWindow() {
+        return probesSent < TrafficTimers.PROBES && respondedAt.isEmpty();
+    }
+
+    private static Duration laterPeriod(Duration window) {
+        return Collections.max(List.of(PERIOD_MIN, window.dividedBy(TIMEOUT_PERIODS)));
+    }
+
+    public PeerPathState withAdopted(boolean other) {
+        return new PeerPathState(probedAt, period, probesSent, failures, respondedAt, other);
     }
 
     public PeerPathState withResult(boolean responded, MonotonicTime now) {
         if (responded) {
-            return new PeerPathState(probedAt, period, probesSent, 0, Optional.of(now));
+            return new PeerPathState(
+                    probedAt,
+                    Collections.max(List.of(period, RESPONDING_PERIOD)),
+                    probesSent,
+                    0,
+                    Optional.of(now),
+                    adopted);
         }
         boolean respondedRecently = respondedAt
                 .filter(at -> now.since(at).compareTo(RESPONSE_VALIDITY) < 0)
                 .isPresent();
-        return respondedRecently ? this : new PeerPathState(probedAt, period, probesSent, failures + 1, respondedAt);
+        return respondedRecently
+                ? this
+                : new PeerPathState(probedAt, period, probesSent, failures + 1, respondedAt, adopted);
     }
 }

@@ -1,4 +1,4 @@
-/** The evidence about the nodes that their ranks need: probes, stability and failback delays. */
+/** The evidence about the nodes that their ranks need: probes, stability and hold-downs. */
 @NullMarked
 package io.quorumlb.node.core.ranking.state;
 

@@ -6,7 +6,7 @@ import java.util.Comparator;
 /**
  * A reason why a node is not {@link Fitness#FIT}.
  *
- * <p>A fault is unconfirmed during its grace period, and again for a while after its end. It then keeps the node from
+ * <p>A fault is unconfirmed during its grace period, and again during the hold-down after its end. It then keeps the node from
  * taking traffic over, but does not cost it the traffic that it has. Nodes notice a shared fault at slightly different
  * times, and this margin keeps that from moving anything.
  *

@@ -4,7 +4,6 @@ import io.quorumlb.consensus.ownership.Ownership;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.memo.CheckTimer;
 import io.quorumlb.node.core.memo.DecisionInputs;
-import io.quorumlb.node.core.ranking.state.FailbackDelay;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
@@ -20,7 +19,6 @@ import java.util.TreeMap;
  * @param unanswered the VIPs that their owner should answer for and does not
  * @param proposedFrom the ownership from which the last proposal was planned
  * @param scan the result of the last check
- * @param failbackDelays the nodes on which VIPs with preferred nodes have failed recently
  */
 @RecordBuilder
 public record VipFailoverState(
@@ -28,24 +26,17 @@ public record VipFailoverState(
         DecisionInputs plannedInputs,
         SortedMap<IpAddress, Unanswered> unanswered,
         Optional<Ownership> proposedFrom,
-        Optional<VipScan> scan,
-        SortedMap<FailbackDelay.Key, FailbackDelay> failbackDelays)
+        Optional<VipScan> scan)
         implements VipFailoverStateBuilder.With {
     /** The time since which a VIP has been unanswered at one ownership revision. */
     public record Unanswered(long revision, MonotonicTime since) {}
 
     public VipFailoverState {
         unanswered = Collections.unmodifiableSortedMap(unanswered);
-        failbackDelays = Collections.unmodifiableSortedMap(failbackDelays);
     }
 
     public static VipFailoverState initial(MonotonicTime now) {
         return new VipFailoverState(
-                CheckTimer.at(now),
-                DecisionInputs.NOTHING,
-                new TreeMap<>(),
-                Optional.empty(),
-                Optional.empty(),
-                new TreeMap<>());
+                CheckTimer.at(now), DecisionInputs.NOTHING, new TreeMap<>(), Optional.empty(), Optional.empty());
     }
 }

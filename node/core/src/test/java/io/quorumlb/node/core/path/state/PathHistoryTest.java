@@ -9,7 +9,6 @@ import io.quorumlb.node.core.report.state.PathReport;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.LinkReading;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -80,16 +79,5 @@ class PathHistoryTest {
         assertEquals(List.of(1, 0), List.of(first.route(), first.passes()));
         PathHistory both = first.accepted(1, 2, 1500, NOW);
         assertEquals(List.of(0, 1), List.of(both.route(), both.passes()));
-    }
-
-    @Test
-    void repeatedBansDoubleTheReturnDelayUpToTenMinutes() {
-        PathHistory path = PathHistory.UNCHECKED;
-        List<Long> delays = new ArrayList<>();
-        for (int ban = 0; ban < 8; ban++) {
-            path = fail(path, 5, REJECTION, LinkLoad.UNKNOWN).accepted(0, 1, 1500, NOW);
-            delays.add(path.returnDelay().orElseThrow().length().toSeconds());
-        }
-        assertEquals(List.of(10L, 20L, 40L, 80L, 160L, 320L, 600L, 600L), delays);
     }
 }
