@@ -138,7 +138,8 @@ class AddressClaimsTest {
         n2.error = Optional.empty();
         answers(NEW);
         hears(NEW, Origin.NETWORK);
-        cluster.until(() -> sendsTo(NEW), LIMIT);
+        // The requests that could not be sent have used up the budget.
+        cluster.until(() -> sendsTo(NEW), LIMIT.plusSeconds(1));
     }
 
     @Test

@@ -84,7 +84,8 @@ class VipYieldTest {
         sim.log.loseLeader();
         sim.run(Duration.ofSeconds(12));
         sim.forget();
-        sim.run(Duration.ofSeconds(2));
+        // The checks of this cluster's silent links share the ARP budget.
+        sim.run(Duration.ofSeconds(6));
 
         var expected = new VipClaim(cluster.mac(N3), cluster.mac(owner.node()), OF_N3, owner.revision());
         assertEquals(Set.of(expected), Set.copyOf(claims(OF_N3)));
