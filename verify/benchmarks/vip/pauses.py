@@ -38,7 +38,7 @@ def pause(node: str, seconds: float) -> None:
 
 def takeovers() -> int:
     logs = (subprocess.run(["docker", "logs", "quorumlb-" + node], capture_output=True, text=True) for node in Quorumlb.hosts)
-    return sum((log.stdout + log.stderr).count("takeover-began") for log in logs)
+    return sum((log.stdout + log.stderr).count("event=succession") for log in logs)
 
 
 @contextlib.contextmanager

@@ -87,4 +87,8 @@ final class TakeoverCluster {
     int takeovers() {
         return world.logged().getOrDefault("takeover-began", 0);
     }
+
+    int successions() {
+        return world.logged().getOrDefault("succession", 0);
+    }
 }

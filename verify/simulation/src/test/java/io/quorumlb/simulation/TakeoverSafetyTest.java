@@ -209,12 +209,12 @@ class TakeoverSafetyTest {
         List<String> failures = new ArrayList<>(site.failures(cut.event() == Event.SURVIVOR_CLONED ? 42 : 14));
         List<String> lasting = site.failures(SETTLED_SECONDS);
         failures.addAll(lasting);
-        if (site.takeovers() > 0) {
+        if (site.takeovers() + site.successions() > 0) {
             // The simulation's invariants require that two holders end within 3 s.
             steps.forEach(RunningStep::end);
             site.cluster.run(4);
         }
-        return new Outcome(failures, lasting, site.takeovers());
+        return new Outcome(failures, lasting, site.takeovers() + site.successions());
     }
 
     private static List<RunningStep> begin(TakeoverCluster site, Cut cut) {

@@ -44,44 +44,47 @@ final class HeldAddresses {
 
     /** Replaces the state, and renews the responses for the held addresses. */
     static void update(StepContext step, TakeoverState next, List<SegmentAddress> toAnnounce) {
-        SortedSet<IpAddress> before = step.takeover().held();
-        step.setTakeover(next);
-        SortedSet<IpAddress> held = step.takeover().held();
-        if (held.isEmpty()) {
-            step.setTakeover(step.takeover().withLeaderSince(Optional.empty()));
-        }
-        if (!before.isEmpty() || !held.isEmpty()) {
+        TakeoverState before = step.takeover();
+        step.setTakeover(next.held().isEmpty() ? next.withLeaderSince(Optional.empty()) : next);
+        if (!before.held().isEmpty() || !next.held().isEmpty()) {
             step.settings().segments().keySet().forEach(segment -> respond(step, segment, toAnnounce));
         }
-        List<IpAddress> taken =
-                held.stream().filter(address -> !before.contains(address)).toList();
-        List<IpAddress> released =
-                before.stream().filter(address -> !held.contains(address)).toList();
+        List<IpAddress> taken = next.held().stream().filter(address -> !before.holds(address)).toList();
+        List<IpAddress> released = before.held().stream().filter(address -> !next.holds(address)).toList();
         if (!taken.isEmpty()) {
-            step.logEvent(
-                    Severity.WARNING,
-                    "takeover-began",
-                    "answering provisionally for addresses without a live owner count=%d addresses=%s",
-                    taken.size(),
-                    taken.stream().limit(LOGGED_MAX).toList());
-            step.markDirty();
+            logTaken(step, taken);
         }
-        if (!released.isEmpty()) {
-            // No other node needs to advertise an address that this switch has got.
-            if (!released.stream()
-                    .allMatch(step.datapath()
-                            .snapshot()
-                            .map(ReadBack::respondsFor)
-                            .orElse(_ -> false))) {
-                step.setTakeover(step.takeover().withReleases(step.takeover().releases() + 1));
-            }
+        // No other node needs to advertise an address that this switch has got.
+        if (!released.stream().allMatch(step.datapath().snapshot().map(ReadBack::respondsFor).orElse(_ -> false))) {
+            step.setTakeover(step.takeover().withReleases(step.takeover().releases() + 1));
+        }
+        if (!released.stream().allMatch(before.succeeded()::containsKey)) {
             step.logEvent(
                     Severity.INFO,
                     "takeover-ended",
                     "no longer answering provisionally count=%d addresses=%s",
                     released.size(),
                     released.stream().limit(LOGGED_MAX).toList());
-            step.markDirty();
+        }
+        step.markDirtyIf(!taken.isEmpty() || !released.isEmpty());
+    }
+
+    private static void logTaken(StepContext step, List<IpAddress> taken) {
+        List<IpAddress> shown = taken.stream().limit(LOGGED_MAX).toList();
+        if (step.takeover().succeeded().containsKey(taken.getFirst())) {
+            step.logEvent(
+                    Severity.INFO,
+                    "succession",
+                    "answering for the addresses of a dead node until the commit count=%d addresses=%s",
+                    taken.size(),
+                    shown);
+        } else {
+            step.logEvent(
+                    Severity.WARNING,
+                    "takeover-began",
+                    "answering provisionally for addresses without a live owner count=%d addresses=%s",
+                    taken.size(),
+                    shown);
         }
     }
 
