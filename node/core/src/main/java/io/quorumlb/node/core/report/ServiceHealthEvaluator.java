@@ -126,9 +126,7 @@ public final class ServiceHealthEvaluator {
             found = path.get().servesNobody() ? State.DOWN : State.DEGRADED;
         }
         Optional<HandshakeReport> clients = handshakes.of(listener);
-        // The clients of an owned VIP reach only its holder, whatever other nodes have counted.
-        boolean unreachable = discardsAll(listener, pool) || (vip.isPresent() && nodes.isEmpty());
-        found = withHandshakes(found, clients.orElse(HandshakeReport.NONE), unreachable, reasons);
+        found = withHandshakes(found, clients.orElse(HandshakeReport.NONE), discardsAll(listener, pool), reasons);
         notes.addAll(pool.excluded);
         // The last members keep serving, so this does not change the state. It can explain a missing member.
         DiscoveryProblems.of(cluster, listener.poolId()).ifPresent(found == State.SERVING ? notes::add : reasons::add);
@@ -153,8 +151,8 @@ public final class ServiceHealthEvaluator {
 
     /** The clients' handshakes outrank what the checks predict. */
     private static State withHandshakes(
-            State predicted, HandshakeReport clients, boolean unreachable, List<String> reasons) {
-        boolean accepting = predicted == State.DOWN && clients.accepting() && !unreachable;
+            State predicted, HandshakeReport clients, boolean discardsAll, List<String> reasons) {
+        boolean accepting = predicted == State.DOWN && clients.accepting() && !discardsAll;
         if (!accepting && (predicted == State.DOWN || predicted == State.IDLE)) {
             return predicted;
         }
