@@ -121,7 +121,13 @@ final class StatusChecks {
                                         && !node.bird.advertises(listener.vip()))
                                 .findFirst()
                                 .map(node -> "the router has no route through " + node.id));
-            case DEGRADED -> unreachable(listener);
+            // The router keeps sending to a former owner until another node announces the VIP.
+            case DEGRADED ->
+                unreachable(listener)
+                        .filter(_ -> world.lan
+                                .clientsSendTo(listener.vip())
+                                .filter(node -> isOwned(listener) && forwards(node, listener, _ -> true))
+                                .isEmpty());
             case DOWN ->
                 world.nodes().stream()
                         .filter(node -> checksDown
@@ -187,8 +193,12 @@ final class StatusChecks {
     private boolean reaches(SimNode node, Listener listener, Predicate<PacketCorpus.Destination> accepted) {
         boolean attractsClients =
                 isOwned(listener) ? world.lan.answers(node, listener.vip()) : node.bird.advertises(listener.vip());
+        return attractsClients && forwards(node, listener, accepted);
+    }
+
+    private boolean forwards(SimNode node, Listener listener, Predicate<PacketCorpus.Destination> accepted) {
         // The simulated network has no IPv6.
-        if (listener.vip().family() != IpFamily.IPV4 || !attractsClients) {
+        if (listener.vip().family() != IpFamily.IPV4) {
             return false;
         }
         for (int client = 0; client < CLIENTS; client++) {
