@@ -126,8 +126,6 @@ final class FlatLab implements AutoCloseable {
     void awaitHealthy() {
         PollTimer timer = PollTimer.start();
         timer.until("the cluster is healthy", () -> {
-            lbctl("n1", "cluster status");
-            lbctl("n1", "status");
             Optional<JsonNode> away = query("n1", "segment list")
                     .at("/segments/0/gateways")
                     .valueStream()
@@ -136,6 +134,8 @@ final class FlatLab implements AutoCloseable {
             if (away.isPresent() && timer.elapsed().compareTo(Lab.FIRST_FAILBACK) > 0) {
                 lbctl("n1", "node maintenance off --no-wait " + away.get().get("node"));
             }
+            lbctl("n1", "cluster status");
+            lbctl("n1", "status");
             return away.map(JsonNode::toString);
         });
     }

@@ -31,7 +31,8 @@ public final class Convergence {
      * every gateway address is on its preferred owner.
      */
     public Optional<String> problem(List<String> listeners) {
-        Optional<String> problem = Optional.empty();
+        Optional<String> problem = check(
+                api.randomNode(), ListSegmentsRequest.getDefaultInstance(), ListSegmentsResponse.class, this::gatewayProblem);
         for (String node : Layout.NODES) {
             problem = problem.or(() -> check(
                     node,
@@ -43,12 +44,7 @@ public final class Convergence {
                         api.randomNode(),
                         ListServicesRequest.getDefaultInstance(),
                         ListServicesResponse.class,
-                        services -> serviceProblem(services, listeners)))
-                .or(() -> check(
-                        api.randomNode(),
-                        ListSegmentsRequest.getDefaultInstance(),
-                        ListSegmentsResponse.class,
-                        this::gatewayProblem));
+                        services -> serviceProblem(services, listeners)));
     }
 
     private <R extends Message> Optional<String> check(
