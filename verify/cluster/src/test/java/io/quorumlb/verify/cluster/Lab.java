@@ -237,10 +237,14 @@ final class Lab implements AutoCloseable {
         since.until(
                 "cluster converged on " + tables,
                 usual,
-                () -> NODES.stream()
-                        .map(node -> unconverged(api(node).status(), tables))
-                        .flatMap(Optional::stream)
-                        .findFirst());
+                () -> {
+                    Optional<String> problem = NODES.stream()
+                            .map(node -> unconverged(api(node).status(), tables))
+                            .flatMap(Optional::stream)
+                            .findFirst();
+                    problem.ifPresent(_ -> api("n1").recallGateways(since));
+                    return problem;
+                });
         since.until("three routes to each VIP", usual, () -> {
             var hops = router().hops();
             boolean all = hops.values().stream().allMatch(nodes -> nodes.size() == NODES.size());
