@@ -79,7 +79,7 @@ def gateway_owner(home: Node) -> Node:
 
 
 def recall_gateways(home: Node) -> bool:
-    """Returns True if a node holds its addresses. Otherwise ends its failback delay, which grows with the tests' faults."""
+    """Returns True if a node holds its addresses. Otherwise ends its hold-down, which grows with the tests' faults."""
     if gateway_owner(home) == home:
         return True
     N1.call("SetNodeMaintenance", {"node": home.name})

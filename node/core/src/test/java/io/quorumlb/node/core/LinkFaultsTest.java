@@ -190,7 +190,7 @@ class LinkFaultsTest {
 
         heal();
 
-        sim.until(() -> !sim.node(N3).wanted(NodeEffect.PullTable.class).isEmpty(), LONG.plus(HoldDown.FIRST));
+        sim.until(() -> !sim.node(N3).wanted(NodeEffect.PullTable.class).isEmpty(), LONG);
     }
 
     private long requestsFor(IpAddress... hosts) {

@@ -237,14 +237,10 @@ final class Lab implements AutoCloseable {
         since.until(
                 "cluster converged on " + tables,
                 usual,
-                () -> {
-                    Optional<String> problem = NODES.stream()
-                            .map(node -> unconverged(api(node).status(), tables))
-                            .flatMap(Optional::stream)
-                            .findFirst();
-                    problem.ifPresent(_ -> api("n1").recallGateways(since));
-                    return problem;
-                });
+                () -> NODES.stream()
+                        .map(node -> unconverged(api(node).status(), tables))
+                        .flatMap(Optional::stream)
+                        .findFirst());
         since.until("three routes to each VIP", usual, () -> {
             var hops = router().hops();
             boolean all = hops.values().stream().allMatch(nodes -> nodes.size() == NODES.size());

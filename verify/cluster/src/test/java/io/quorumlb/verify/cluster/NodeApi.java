@@ -173,7 +173,7 @@ final class NodeApi implements AutoCloseable {
         return away.isEmpty() ? Optional.empty() : Optional.of("away are those of " + away);
     }
 
-    /** The same, but ends the hold-downs that have grown with the faults of earlier tests. */
+    /** The same, but ends the failback delays that have grown with the faults of earlier tests. */
     Optional<String> recallGateways(PollTimer waiting) {
         if (waiting.elapsed().compareTo(Lab.FIRST_FAILBACK) > 0) {
             Lab.NODES.stream()

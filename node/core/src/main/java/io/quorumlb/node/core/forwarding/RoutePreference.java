@@ -29,7 +29,8 @@ final class RoutePreference {
                         || report.faults().stream()
                                 .anyMatch(fault ->
                                         fault.confirmed() || fault.kind().scope() == NodeFault.Scope.PATH))
-                .isPresent();
+                .isPresent()
+                || NodeRanking.of(step).isHeldDown(step.settings().self(), _ -> true);
         boolean leaving = !step.announcement().vips().isEmpty()
                 && step.log()
                         .cluster()
@@ -62,12 +63,12 @@ final class RoutePreference {
         return outranked ? Optional.of(own.reason()) : Optional.empty();
     }
 
-    /** To announce a withheld VIP again is a move to this node, which needs passed path checks like any other. */
+    /** To announce a withheld VIP again is a move to this node, which needs passed path checks and no hold-down, like any other. */
     private static Rank rankForRoute(NodeRanking ranking, NodeId self, IpAddress vip) {
         Rank confirmed = ranking.confirmedRank(self, vip);
         return ranking.report(self).filter(report -> report.announces(vip)).isPresent()
                 ? confirmed
-                : ranking.rank(self, vip).without(kind -> kind.scope() != NodeFault.Scope.PATH && !confirmed.has(kind));
+                : ranking.rank(self, vip).without(kind -> kind.scope() != NodeFault.Scope.PATH && !confirmed.has(kind) && !ranking.isHeldDown(self, kind::equals));
     }
 
     /**

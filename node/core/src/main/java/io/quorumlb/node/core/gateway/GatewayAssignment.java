@@ -45,24 +45,15 @@ public final class GatewayAssignment {
                 .filter(node -> !old.handovers().failedNodes().contains(node))
                 .forEach(node -> stability.computeIfPresent(node, (_, history) -> history.unsteady()));
         step.setStability(stability);
-        Stream.concat(
-                        old.outOfService().keySet().stream().filter(cluster::inService),
-                        old.movedGateways().keySet().stream()
-                                .filter(gateway -> !cluster.movedGateways().containsKey(gateway))
-                                .map(GatewayId::home))
-                .forEach(node -> HoldDowns.skip(step, node));
+        old.movedGateways().keySet().stream()
+                .filter(gateway -> !cluster.movedGateways().containsKey(gateway))
+                .forEach(gateway -> HoldDowns.skip(step, gateway.home()));
     }
 
     /** Returns the command with which an operator ends a node's hold-down; empty if that holds nothing back. */
     public static Optional<Command> skipHoldDown(NodeState state, NodeId node, MonotonicTime now) {
         NodeRanking ranking = NodeRanking.of(state, now).forOperator().forGateways();
         String reason = "an operator has ended the hold-down of " + node;
-        if (!state.cluster().inService(node)) {
-            return Optional.<Command>of(new Command.SetService(node, Service.IN, reason, new TreeSet<>()))
-                    .filter(_ -> state.cluster().nodes().maintenance(node).isEmpty()
-                            && ranking.isHeldDown(node, _ -> true)
-                            && ranking.rank(node).inService().fitness() == Fitness.FIT);
-        }
         SortedMap<GatewayId, NodeId> before = state.cluster().movedGateways();
         SortedMap<GatewayId, NodeId> planned =
                 GatewayPlan.next(state.cluster(), ranking, home -> home.equals(node) && ranking.isSettled(node));

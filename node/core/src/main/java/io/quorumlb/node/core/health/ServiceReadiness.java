@@ -98,10 +98,10 @@ public final class ServiceReadiness {
         if (step.service().wantsOut().isEmpty()) {
             confirmed.ifPresent(fault -> requestLeave(step, fault.reason()));
         }
-        // A node that has stayed in service has no hold-down to wait for.
+        // The hold-down keeps traffic away, and leaves the node ready to replace a failed one.
         boolean recovered = in
                 ? confirmed.isEmpty()
-                : causeToLeave(step, withHoldDowns(step)).isEmpty() && LocalFaults.reachesAnyMember(step);
+                : causeToLeave(step, step.service().presentFaults()).isEmpty() && LocalFaults.reachesAnyMember(step);
         if (recovered && !step.service().wantsOut().isEmpty()) {
             step.logEvent(
                     Severity.INFO,
@@ -110,18 +110,6 @@ public final class ServiceReadiness {
             step.setService(step.service().returned(!in));
             step.markDirty();
         }
-    }
-
-    /** Returns the present faults, and those that this node has reported and whose hold-down is running. */
-    private static List<NodeFault> withHoldDowns(StepContext step) {
-        NodeStability history =
-                step.gateways().stability().getOrDefault(step.settings().self(), NodeStability.NONE);
-        return Stream.concat(
-                        step.service().presentFaults().stream(),
-                        history.runningHoldDowns(step.now)
-                                .map(HoldDown::fault)
-                                .filter(fault -> fault.kind().scope() != Scope.NODE))
-                .toList();
     }
 
     private static void requestLeave(StepContext step, String reason) {

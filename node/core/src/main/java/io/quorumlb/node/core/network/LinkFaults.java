@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network;
 
+import java.util.Collections;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.install.state.SwitchState;
@@ -173,7 +174,7 @@ public final class LinkFaults {
                     && !isQuiet(
                             step,
                             check,
-                            TrafficTimers.of(step).routerQuiet(step.counters().underTraffic()))) {
+                            routerQuiet(step, check))) {
                 return check;
             }
             send(step, LinkTargets.requests(step, check), requests);
@@ -182,6 +183,17 @@ public final class LinkFaults {
         return nextQuickRound(step, check).map(step.now::reached).orElse(periodic)
                 ? quietRound(step, check, requests)
                 : confirm(step, check);
+    }
+
+    /** The routers of an address family share the tests, because they share the ARP budget. */
+    private static Duration routerQuiet(StepContext step, LinkCheck check) {
+        long routers = step.network().links().all().stream()
+                .flatMap(other -> other.target().router().stream())
+                .filter(router -> router.family() == check.target().router().orElseThrow().family())
+                .distinct()
+                .count();
+        Duration each = TrafficTimers.of(step).routerQuiet(step.counters().underTraffic());
+        return Collections.min(List.of(each.multipliedBy(Math.max(1, routers)), QUIET_AFTER));
     }
 
     private static Optional<MonotonicTime> nextQuickRound(StepContext step, LinkCheck check) {

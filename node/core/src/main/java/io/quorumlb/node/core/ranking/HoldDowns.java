@@ -32,7 +32,7 @@ public final class HoldDowns {
                 next.put(kind, holdDown.ended(step.now));
             }
         });
-        if (!planned && evidence.report.isPresent() && (evidence.heard || ranking.hearsMajority())) {
+        if (!planned && evidence.report.isPresent() && (!PeerPathProbe.silent(step, node) || ranking.hearsMajority())) {
             evidence.faults(ranking::hearsMajority, Duration.ZERO).stream()
                     .filter(fault -> fault.confirmed() && isHeldDown(fault.kind()))
                     .forEach(fault -> confirm(next, fault, step.now));
@@ -55,7 +55,7 @@ public final class HoldDowns {
         change(step, node, holdDowns -> confirm(holdDowns, fault, step.now));
     }
 
-    /** Ends the hold-downs of a node that has got traffic back, by an operator's command or for lack of a better one. */
+    /** Ends the hold-downs of a node that has got its gateways back, by an operator's command or for lack of a better one. */
     public static void skip(StepContext step, NodeId node) {
         change(
                 step,

@@ -136,20 +136,22 @@ public final class NodeRanking {
     }
 
     /**
-     * Returns a target's rank without the hold-downs that would prolong an outage. Those of the holder's own faults still
-     * count while their end may be shared, and a ban may follow the clients.
+     * Returns a target's rank without the hold-downs that would prolong the holder's fault. A ban or a faulty link may show
+     * only under traffic, so theirs yield only to another and worse fault. The end of any other fault may be shared.
      */
     private Rank against(Rank holder, NodeId target, Rank rank) {
         NodeEvidence evidence = evidence(target);
-        if (evidence.history.holdDowns().isEmpty()
-                || Fitness.BLOCKED != holder.fitness() && !holder.fitness().isWorseThan(Fitness.BLOCKED)) {
+        if (evidence.history.holdDowns().isEmpty()) {
             return rank;
         }
         SortedSet<Kind> ignored = new TreeSet<>();
         evidence.history.holdDowns().forEach((kind, holdDown) -> {
-            if (kind.scope() != Scope.NODE
-                    && !(holder.has(kind)
-                            && (kind.scope() == Scope.PATH || holdDown.isWithin(TrafficTimers.GRACE, step.now)))) {
+            boolean counts = switch (kind.scope()) {
+                case NODE -> true;
+                case PATH, LINK -> holder.has(kind) || holder.fitness() == Fitness.PARTIAL;
+                case SEGMENT, ROUTER, LEASE, POOL -> holder.has(kind) && holdDown.isWithin(TrafficTimers.GRACE, step.now);
+            };
+            if (!counts) {
                 ignored.add(kind);
             }
         });
@@ -174,8 +176,7 @@ public final class NodeRanking {
                 || report(node)
                         .filter(report -> report.wantsOut().equals(StopState.REASON))
                         .isPresent()
-                || (confirmedRank(node).inService().fitness() == Fitness.FIT
-                        && !isHeldDown(node, Kind::leavesService))) {
+                || confirmedRank(node).inService().fitness() == Fitness.FIT) {
             return false;
         }
         Rank rank = confirmedRank(node, vip).inService();
@@ -192,15 +193,12 @@ public final class NodeRanking {
 
     /** Returns true if no node has been better than this one for the first hold-down, apart from single pools. */
     public boolean isSettled(NodeId node) {
-        return hasBeenSteady(node, HoldDown.FIRST);
+        return evidence(node).history.hasBeen(State.STEADY, HoldDown.FIRST, step.now) && rank(node).obstacle().isEmpty();
     }
 
-    /** Returns true if traffic may return to a node. One that has been held down out of service need not settle again. */
+    /** Returns true if traffic may return to a node as a whole. Its other hold-downs are in its rank. */
     public boolean isRecovered(NodeId node) {
-        boolean wasOut = evidence(node).history.holdDowns().keySet().stream()
-                .anyMatch(kind -> kind.scope() != Scope.NODE && kind.leavesService());
-        return hasBeenSteady(node, wasOut ? TrafficTimers.GRACE : HoldDown.FIRST)
-                && !isHeldDown(node, kind -> kind.scope() == Scope.NODE);
+        return isSettled(node) && !isHeldDown(node, kind -> kind.scope() == Scope.NODE);
     }
 
     /** Returns true if one of the selected faults is confirmed, or its hold-down is running. */
@@ -209,11 +207,6 @@ public final class NodeRanking {
                 .history
                 .runningHoldDowns(step.now)
                 .anyMatch(held -> counts.test(held.fault().kind()));
-    }
-
-    private boolean hasBeenSteady(NodeId node, Duration time) {
-        return evidence(node).history.hasBeen(State.STEADY, time, step.now)
-                && rank(node).obstacle().isEmpty();
     }
 
     /** Returns true if a node has no leader, or has stopped applying entries. */

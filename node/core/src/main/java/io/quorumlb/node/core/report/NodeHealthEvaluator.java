@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.report;
 
-import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.NodeId;
@@ -86,10 +85,7 @@ public final class NodeHealthEvaluator {
 
     private String reason(NodeId node, NodeReport report, boolean serving, List<String> mismatchedPools) {
         if (!cluster.inService(node)) {
-            String cause = cluster.outOfService().getOrDefault(node, "");
-            return ranking.isHeldDown(node, _ -> true) && ranking.forOperator().rank(node).inService().fitness() == Fitness.FIT
-                    ? "it is held down after a fault (%s); 'lbctl node maintenance off %s' ends that".formatted(cause, node)
-                    : cause;
+            return cluster.outOfService().getOrDefault(node, "");
         }
         if (!mismatchedPools.isEmpty()) {
             return "it built a different slot table than the committed one for pool "

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.takeover;
 
+import io.quorumlb.node.core.network.ArpBudget;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
@@ -45,7 +46,7 @@ public final class Succession {
                     ? WatchedAddress.first(target).afterSilence().taken()
                     : roundEnded ? known.of(target).afterSilence() : known.of(target);
             held.put(target.address(), next);
-            if ((known == null || roundEnded) && HeldAddresses.isAnnouncementDue(next)) {
+            if (known == null || (roundEnded && HeldAddresses.isAnnouncementDue(next) && hasRoom(step, target, toAnnounce))) {
                 toAnnounce.add(target);
             }
         }
@@ -55,6 +56,11 @@ public final class Succession {
                     state.withSucceeded(held).withSucceededRoundEnd(step.now.plus(ProbeRounds.LENGTH)),
                     toAnnounce);
         }
+    }
+
+    /** Only the first announcement never waits. The commit brings further ones. */
+    private static boolean hasRoom(StepContext step, SegmentAddress target, List<SegmentAddress> toAnnounce) {
+        return ArpBudget.SPARE.room(step, target.address().family()) > toAnnounce.size();
     }
 
     private static boolean ownsAddress(ClusterState cluster, SortedSet<NodeId> dead) {

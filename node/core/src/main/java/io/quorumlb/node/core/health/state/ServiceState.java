@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param faults the faults that keep it from forwarding as committed
  * @param missed the eligible members that it sees down although the others do not all agree, by ID
  * @param wantsOut the reason why it asks to leave service; empty if it does not
- * @param returning true from the end of its hold-down until it is back in service
+ * @param returning true from its recovery until it is back in service
  * @param blind the nodes that cannot reach any member of a pool that the others see up
  * @param witnessGaps the members that this node cannot check as a witness
  * @param stop empty unless the controller was asked to exit

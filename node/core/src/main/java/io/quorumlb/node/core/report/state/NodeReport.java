@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * @param notAnnouncedReason the reason if it does not; otherwise empty
  * @param routes its BGP sessions and the VIPs that they do not export
  * @param wantsOut the reason why it asks to leave service; empty if it does not
- * @param wantsIn true while it is out of service and has completed its recovery period
+ * @param wantsIn true while it is out of service and has recovered
  * @param peers the age of each peer's last record
  * @param gateways its gateways and local addresses
  * @param certificates its certificates' expiry and its peer TLS mode
