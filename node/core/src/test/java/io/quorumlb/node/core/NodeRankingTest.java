@@ -160,6 +160,33 @@ class NodeRankingTest {
     }
 
     @Test
+    void repairedNodeIsInServiceAtOnceButGetsItsRoutesAfterTheHoldDown() {
+        sim.node(N3).hosts.remove(ClusterFixture.ROUTER);
+        sim.until(() -> !sim.log.state().inService(N3), LIMIT);
+
+        sim.node(N3).hosts.putAll(ClusterFixture.respondingHosts());
+        sim.until(() -> sim.log.state().inService(N3), Duration.ofSeconds(4));
+
+        sim.run(Duration.ofSeconds(7));
+        assertEquals(Set.of(), sim.node(N3).state().announcement().vips());
+        sim.until(() -> !sim.node(N3).state().announcement().vips().isEmpty(), Duration.ofSeconds(5));
+    }
+
+    @Test
+    void heldDownNodesReplaceAnOwnerWithAnotherFault() {
+        Stream.of(N1, N2).forEach(node -> sim.node(node).hosts.remove(ClusterFixture.ROUTER));
+        sim.until(() -> cluster.owner(OF_N2).node().equals(N3), LIMIT);
+        sim.run(LIMIT);
+        Stream.of(N1, N2).forEach(node -> sim.node(node).hosts.putAll(ClusterFixture.respondingHosts()));
+        sim.until(() -> sim.log.state().outOfService().isEmpty(), LIMIT);
+
+        sim.node(N3).frozen = true;
+
+        cluster.awaitMovedFrom(OF_N3, N3, Duration.ofSeconds(6));
+        assertTrue(NodeRanking.of(sim.node(N1).state(), sim.now()).isHeldDown(cluster.owner(OF_N3).node(), _ -> true));
+    }
+
+    @Test
     void sharedFaultMovesNothingWhenItBeginsOrEnds() {
         breakPoolWeb();
         assertNothingMoves();

@@ -11,7 +11,7 @@ import java.util.Optional;
  * The time after a confirmed fault for which a node gets no traffic back. A fault may recur, or show only under traffic,
  * so each recurrence prolongs it.
  *
- * @param fault the fault as it was last confirmed, with the largest share that it has had
+ * @param fault the fault as it was last confirmed
  * @param endedAt empty while the fault is confirmed
  */
 public record HoldDown(NodeFault fault, Duration length, Optional<MonotonicTime> endedAt) {
@@ -56,7 +56,8 @@ public record HoldDown(NodeFault fault, Duration length, Optional<MonotonicTime>
      */
     public HoldDown confirmed(NodeFault again, MonotonicTime now) {
         if (isRunning(now)) {
-            return new HoldDown(again.share().most() < fault.share().most() ? fault : again, length, Optional.empty());
+            // A smaller fault begins the hold-down of the larger one.
+            return again.share().least() < fault.share().least() ? ended(now) : new HoldDown(again, length, Optional.empty());
         }
         Duration wasFit = isWithin(length.plus(PROBATION), now) ? now.since(endedAt.orElseThrow()) : Duration.ZERO;
         Duration next = Collections.max(List.of(length.multipliedBy(2), wasFit.plus(wasFit.dividedBy(2))));
@@ -65,6 +66,6 @@ public record HoldDown(NodeFault fault, Duration length, Optional<MonotonicTime>
 
     /** Returns the unconfirmed fault that stands for a running hold-down. */
     public NodeFault asFault() {
-        return new NodeFault(fault.kind(), false, "is recovering: it " + fault.reason(), fault.share());
+        return new NodeFault(fault.kind(), false, "is recovering: it " + fault.reason(), new NodeFault.Share(0, fault.share().equals(NodeFault.Share.UNKNOWN) ? 100 : fault.share().least()));
     }
 }
