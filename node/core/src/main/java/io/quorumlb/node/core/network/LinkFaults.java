@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network;
 
+import java.util.function.Predicate;
 import java.util.Collections;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.feature.Feature;
@@ -118,6 +119,24 @@ public final class LinkFaults {
         }
     }
 
+    /** Returns true if every router that has ever responded has done so since the given time, and tests the others. */
+    public static boolean checkRoutersSince(StepContext step, MonotonicTime time) {
+        Predicate<LinkCheck> open = check -> check.target().router().isPresent()
+                && check.responder().isPresent()
+                && !check.respondedAt().reached(time);
+        if (step.network().links().all().stream().noneMatch(open)) {
+            return true;
+        }
+        List<NeighbourRequest> requests = new ArrayList<>();
+        step.setLinkChecks(step.network().links().map(check -> open.test(check) && check.testedAt().isEmpty() ? test(step, check, requests) : check));
+        return false;
+    }
+
+    private static LinkCheck test(StepContext step, LinkCheck check, List<NeighbourRequest> requests) {
+        send(step, LinkTargets.requests(step, check), requests);
+        return check.withTestedAt(Optional.of(step.now));
+    }
+
     /** Reports the times of the routers' quick rounds. */
     public static void timers(StepContext step, Consumer<MonotonicTime> timer) {
         step.network()
@@ -177,8 +196,7 @@ public final class LinkFaults {
                             routerQuiet(step, check))) {
                 return check;
             }
-            send(step, LinkTargets.requests(step, check), requests);
-            return check.withTestedAt(Optional.of(step.now));
+            return test(step, check, requests);
         }
         return nextQuickRound(step, check).map(step.now::reached).orElse(periodic)
                 ? quietRound(step, check, requests)

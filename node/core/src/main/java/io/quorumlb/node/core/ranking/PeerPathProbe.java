@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.ranking;
 
+import java.util.function.Predicate;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
@@ -153,7 +154,7 @@ public final class PeerPathProbe {
         long heard = step.settings().voters().stream()
                 .filter(voter -> !silent(step, voter))
                 .count();
-        return votes(step, node) >= Math.min(heard, step.settings().majority()) ? own : PeerPathState.Result.UNDECIDED;
+        return votes(step, node, _ -> true) >= Math.min(heard, step.settings().majority()) ? own : PeerPathState.Result.UNDECIDED;
     }
 
     /** Returns true if the node is silent, and its datapath is {@linkplain #finding found} dead. */
@@ -161,19 +162,26 @@ public final class PeerPathProbe {
         return silent(step, node) && finding(step, node) == PeerPathState.Result.DEAD;
     }
 
-    /** Returns true if a majority of the voters has found that. They can then also commit its failover. */
+    /** Returns true if a majority of the voters has found that, and hears this node. They can then commit the failover. */
     public static boolean isDeadByMajority(StepContext step, NodeId node) {
-        return isDead(step, node) && votes(step, node) >= step.settings().majority();
+        return isDead(step, node)
+                && votes(step, node, report -> !report.unresponsive().contains(step.settings().self())) >= step.settings().majority();
     }
 
     /** Counts the voters that have found a node dead, as this node has. */
-    private static long votes(StepContext step, NodeId node) {
+    private static long votes(StepContext step, NodeId node, Predicate<GatewayReport> counts) {
         return step.settings().voters().stream()
                 .filter(voter -> voter.equals(step.settings().self())
-                        || gatewayReport(step, voter)
-                                .filter(report -> report.unresponsive().contains(node))
-                                .isPresent())
+                        || gatewayReport(step, voter).filter(counts).filter(report -> report.unresponsive().contains(node)).isPresent())
                 .count();
+    }
+
+    /** Returns the time since which a node is probed; empty if it responds, or has missed only one probe. */
+    public static Optional<MonotonicTime> suspectedSince(StepContext step, NodeId node) {
+        return Optional.ofNullable(step.gateways().paths().get(node))
+                .filter(probes -> probes.result() == PeerPathState.Result.DEAD
+                        || (probes.result() == PeerPathState.Result.UNDECIDED && probes.probesSent() > 1))
+                .map(_ -> step.now.plus(overdue(step, Hubs.of(step), node).negated()));
     }
 
     static Stream<GatewayReport> peerReports(StepContext step) {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.takeover;
 
+import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.network.ArpBudget;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
@@ -32,6 +33,10 @@ public final class Succession {
 
     public static void tick(StepContext step) {
         SortedSet<NodeId> dead = new TreeSet<>(step.gateways().paths().keySet());
+        // The fault that has silenced a peer may have cut this node off from its router too.
+        boolean routed = dead.stream()
+                .flatMap(node -> PeerPathProbe.suspectedSince(step, node).stream())
+                .allMatch(since -> LinkFaults.checkRoutersSince(step, since));
         dead.removeIf(node -> !PeerPathProbe.isDeadByMajority(step, node));
         TakeoverState state = step.takeover();
         if (state.succeeded().isEmpty() && !ownsAddress(step.log().cluster(), dead)) {
@@ -40,7 +45,7 @@ public final class Succession {
         boolean roundEnded = step.now.reached(state.succeededRoundEnd());
         SortedMap<IpAddress, WatchedAddress> held = new TreeMap<>();
         List<SegmentAddress> toAnnounce = new ArrayList<>();
-        for (SegmentAddress target : addresses(step, dead)) {
+        for (SegmentAddress target : addresses(step, dead, routed && !isBehindAPeer(step))) {
             WatchedAddress known = state.succeeded().get(target.address());
             WatchedAddress next = known == null
                     ? WatchedAddress.first(target).afterSilence().taken()
@@ -70,12 +75,11 @@ public final class Succession {
     }
 
     /** A held address stays until the plan prefers another node, or the switch answers for it after the commit. */
-    private static List<SegmentAddress> addresses(StepContext step, SortedSet<NodeId> dead) {
+    private static List<SegmentAddress> addresses(StepContext step, SortedSet<NodeId> dead, boolean mayTake) {
         NodeId self = step.settings().self();
         var rules = new TakeoverRules(step);
         SortedMap<IpAddress, NodeId> successors = VipPlan.successors(step, dead);
         successors.putAll(GatewayPlan.successors(step, dead));
-        boolean current = !isBehindAPeer(step);
         return SegmentAddresses.all(step).stream()
                 .filter(target -> {
                     Optional<NodeId> successor = Optional.ofNullable(successors.get(target.address()));
@@ -83,7 +87,7 @@ public final class Succession {
                             ? target.owner().equals(self)
                                     || (dead.contains(target.owner())
                                             && successor.orElse(self).equals(self))
-                            : current && successor.equals(Optional.of(self));
+                            : mayTake && successor.equals(Optional.of(self));
                 })
                 .filter(rules::maySucceed)
                 .toList();
