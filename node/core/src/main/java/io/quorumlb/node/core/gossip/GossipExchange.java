@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.gossip;
 
+import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
@@ -244,7 +245,7 @@ public final class GossipExchange {
         boolean heartbeatDue = step.now.reached(step.gossip().nextHeartbeat());
         boolean changed = step.dirty() || step.reportChanged() || isProgressDue(step);
         boolean promised =
-                heartbeatDue || nextHeartbeat(step).filter(step.now::reached).isPresent();
+                heartbeatDue || nextHeartbeat(step).filter(step.now::reached).isPresent() || owesSignOfLife(step);
         if (!promised
                 && !changed
                 && step.peerRequests().isEmpty()
@@ -262,6 +263,13 @@ public final class GossipExchange {
         sendRequested(step, messages);
         requestMissing(step, messages);
         messages.forEach((peer, builder) -> builder.send());
+    }
+
+    /** When a peer falls silent, the others need to know that they still hear each other. */
+    private static boolean owesSignOfLife(StepContext step) {
+        return step.gateways().paths().keySet().stream()
+                .flatMap(node -> PeerPathProbe.suspectedSince(step, node).stream())
+                .anyMatch(since -> step.gossip().own().heartbeat().filter(last -> last.at().reached(since)).isEmpty());
     }
 
     private static Optional<MonotonicTime> nextHeartbeat(StepContext step) {

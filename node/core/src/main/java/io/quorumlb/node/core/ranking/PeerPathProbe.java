@@ -165,14 +165,26 @@ public final class PeerPathProbe {
     /** Returns true if a majority of the voters has found that, and hears this node. They can then commit the failover. */
     public static boolean isDeadByMajority(StepContext step, NodeId node) {
         return isDead(step, node)
-                && votes(step, node, report -> !report.unresponsive().contains(step.settings().self())) >= step.settings().majority();
+                && votes(step, node, voter -> hasHeardThisNode(step, voter, suspectedSince(step, node).orElseThrow()))
+                        >= step.settings().majority();
+    }
+
+    /** A follower's heartbeat lists no spokes. */
+    private static boolean hasHeardThisNode(StepContext step, NodeId voter, MonotonicTime since) {
+        NodeId self = step.settings().self();
+        return Optional.ofNullable(step.gossip().peers().get(voter))
+                .flatMap(PeerRecord::covering)
+                .flatMap(received -> Optional.ofNullable(received.heartbeat().peers().get(self))
+                        .map(age -> step.now.reached(since.plus(age).plus(received.age(step.now).minus(received.queued())))))
+                .orElse(Hubs.of(step).isSpoke())
+                && gatewayReport(step, voter).filter(report -> report.unresponsive().contains(self)).isEmpty();
     }
 
     /** Counts the voters that have found a node dead, as this node has. */
-    private static long votes(StepContext step, NodeId node, Predicate<GatewayReport> counts) {
+    private static long votes(StepContext step, NodeId node, Predicate<NodeId> counts) {
         return step.settings().voters().stream()
                 .filter(voter -> voter.equals(step.settings().self())
-                        || gatewayReport(step, voter).filter(counts).filter(report -> report.unresponsive().contains(node)).isPresent())
+                        || (gatewayReport(step, voter).filter(report -> report.unresponsive().contains(node)).isPresent() && counts.test(voter)))
                 .count();
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.takeover;
 
+import io.quorumlb.node.core.ranking.NodeRanking;
 import static io.quorumlb.node.core.ranking.PeerPathProbe.isDead;
 
 import io.quorumlb.consensus.log.Leadership;
@@ -264,7 +265,8 @@ final class TakeoverRules {
         return step.log().caughtUp()
                 && cluster.allowsProvisionalTakeover()
                 && !switchResponds.test(target.address())
-                && canServe(target);
+                && canServe(target)
+                && !NodeRanking.of(step).lacksLease(self, target.address());
     }
 
     private boolean isWithdrawn(IpAddress vip) {
