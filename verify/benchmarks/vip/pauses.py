@@ -88,7 +88,7 @@ def main() -> int:
     print(f"{options.count} pauses caused {failovers} failovers, of which {moves} were committed. {busy.kept} of {BUSY} busy sessions survived.")
     for name, connections in kinds.items():
         errors = collections.Counter(connection["error"] for connection in connections if "error" in connection)
-        slowest = max(connection["millis"] for connection in connections) / 1000
+        slowest = max(connection.get("millis", 0) for connection in connections) / 1000
         print(f"{name}: {len(connections):,} connections, {errors.total()} failed {dict(errors) or ''}; the slowest took {slowest:.2f} s")
     return int(busy.kept < BUSY or any("error" in connection for connections in kinds.values() for connection in connections))
 
