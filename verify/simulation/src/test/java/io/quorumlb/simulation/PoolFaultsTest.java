@@ -98,6 +98,8 @@ class PoolFaultsTest {
         site.cluster.run(8);
 
         assertTrue(site.cluster.latest().inService(node.id));
+        // Its routes return after the hold-down.
+        site.cluster.run(6);
         SimNode leader = site.cluster.leader();
         assertEquals(
                 Optional.empty(),
