@@ -16,7 +16,6 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.network.state.LinkFault;
-import io.quorumlb.node.core.ranking.state.HoldDown;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
 import java.time.Duration;

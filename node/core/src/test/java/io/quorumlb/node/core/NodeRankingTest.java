@@ -183,7 +183,8 @@ class NodeRankingTest {
         sim.node(N3).frozen = true;
 
         cluster.awaitMovedFrom(OF_N3, N3, Duration.ofSeconds(6));
-        assertTrue(NodeRanking.of(sim.node(N1).state(), sim.now()).isHeldDown(cluster.owner(OF_N3).node(), _ -> true));
+        assertTrue(NodeRanking.of(sim.node(N1).state(), sim.now())
+                .isHeldDown(cluster.owner(OF_N3).node(), _ -> true));
     }
 
     @Test

@@ -22,14 +22,14 @@ final class RoutePreference {
             return List.of();
         }
         boolean faulty = step.gossip()
-                .own()
-                .content()
-                .report()
-                .filter(report -> !report.wantsOut().isEmpty()
-                        || report.faults().stream()
-                                .anyMatch(fault ->
-                                        fault.confirmed() || fault.kind().scope() == NodeFault.Scope.PATH))
-                .isPresent()
+                        .own()
+                        .content()
+                        .report()
+                        .filter(report -> !report.wantsOut().isEmpty()
+                                || report.faults().stream()
+                                        .anyMatch(fault -> fault.confirmed()
+                                                || fault.kind().scope() == NodeFault.Scope.PATH))
+                        .isPresent()
                 || NodeRanking.of(step).isHeldDown(step.settings().self(), _ -> true);
         boolean leaving = !step.announcement().vips().isEmpty()
                 && step.log()
@@ -68,7 +68,10 @@ final class RoutePreference {
         Rank confirmed = ranking.confirmedRank(self, vip);
         return ranking.report(self).filter(report -> report.announces(vip)).isPresent()
                 ? confirmed
-                : ranking.rank(self, vip).without(kind -> kind.scope() != NodeFault.Scope.PATH && !confirmed.has(kind) && !ranking.isHeldDown(self, kind::equals));
+                : ranking.rank(self, vip)
+                        .without(kind -> kind.scope() != NodeFault.Scope.PATH
+                                && !confirmed.has(kind)
+                                && !ranking.isHeldDown(self, kind::equals));
     }
 
     /**

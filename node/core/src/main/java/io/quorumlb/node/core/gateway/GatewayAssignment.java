@@ -1,7 +1,6 @@
 package io.quorumlb.node.core.gateway;
 
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
@@ -24,7 +23,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Proposes the {@link GatewayPlan} on the leader, and keeps the nodes' histories on every node. */
 public final class GatewayAssignment {

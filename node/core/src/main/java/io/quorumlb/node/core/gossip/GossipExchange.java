@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.gossip;
 
-import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.gossip.state.GossipMessage;
@@ -14,6 +13,7 @@ import io.quorumlb.node.core.gossip.state.ReceivedHeartbeat;
 import io.quorumlb.node.core.gossip.state.RecordDelta;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
 import io.quorumlb.node.core.health.SuspicionHandler;
+import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.state.Hubs;
 import io.quorumlb.node.core.state.NodeEffect.Severity;
@@ -269,7 +269,11 @@ public final class GossipExchange {
     private static boolean owesSignOfLife(StepContext step) {
         return step.gateways().paths().keySet().stream()
                 .flatMap(node -> PeerPathProbe.suspectedSince(step, node).stream())
-                .anyMatch(since -> step.gossip().own().heartbeat().filter(last -> last.at().reached(since)).isEmpty());
+                .anyMatch(since -> step.gossip()
+                        .own()
+                        .heartbeat()
+                        .filter(last -> last.at().reached(since))
+                        .isEmpty());
     }
 
     private static Optional<MonotonicTime> nextHeartbeat(StepContext step) {

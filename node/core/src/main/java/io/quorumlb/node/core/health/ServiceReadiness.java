@@ -2,8 +2,6 @@ package io.quorumlb.node.core.health;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.node.core.departure.state.StopState;
-import io.quorumlb.node.core.ranking.state.HoldDown;
-import io.quorumlb.node.core.ranking.state.NodeStability;
 import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.report.state.NodeFault;
 import io.quorumlb.node.core.report.state.NodeFault.Scope;
@@ -16,7 +14,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Reports this node's {@link LocalFaults}, and asks to leave service while a confirmed one {@linkplain

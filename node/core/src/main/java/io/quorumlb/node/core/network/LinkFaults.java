@@ -1,7 +1,5 @@
 package io.quorumlb.node.core.network;
 
-import java.util.function.Predicate;
-import java.util.Collections;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.install.state.SwitchState;
@@ -21,9 +19,11 @@ import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.NeighbourUpdate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Detects the segments and routers that this node cannot reach, independently of the pools' health checks. One round
@@ -128,7 +128,9 @@ public final class LinkFaults {
             return true;
         }
         List<NeighbourRequest> requests = new ArrayList<>();
-        step.setLinkChecks(step.network().links().map(check -> open.test(check) && check.testedAt().isEmpty() ? test(step, check, requests) : check));
+        step.setLinkChecks(step.network()
+                .links()
+                .map(check -> open.test(check) && check.testedAt().isEmpty() ? test(step, check, requests) : check));
         return false;
     }
 
@@ -189,11 +191,7 @@ public final class LinkFaults {
                 .count();
         LinkCheck check = known.withDoubts(doubts);
         if (check.testedAt().isEmpty()) {
-            if (doubts <= known.doubts()
-                    && !isQuiet(
-                            step,
-                            check,
-                            routerQuiet(step, check))) {
+            if (doubts <= known.doubts() && !isQuiet(step, check, routerQuiet(step, check))) {
                 return check;
             }
             return test(step, check, requests);
@@ -207,7 +205,8 @@ public final class LinkFaults {
     private static Duration routerQuiet(StepContext step, LinkCheck check) {
         long routers = step.network().links().all().stream()
                 .flatMap(other -> other.target().router().stream())
-                .filter(router -> router.family() == check.target().router().orElseThrow().family())
+                .filter(router ->
+                        router.family() == check.target().router().orElseThrow().family())
                 .distinct()
                 .count();
         Duration each = TrafficTimers.of(step).routerQuiet(step.counters().underTraffic());

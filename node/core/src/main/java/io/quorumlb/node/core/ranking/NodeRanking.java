@@ -149,7 +149,8 @@ public final class NodeRanking {
             boolean counts = switch (kind.scope()) {
                 case NODE -> true;
                 case PATH, LINK -> holder.has(kind) || holder.fitness() == Fitness.PARTIAL;
-                case SEGMENT, ROUTER, LEASE, POOL -> holder.has(kind) && holdDown.isWithin(TrafficTimers.GRACE, step.now);
+                case SEGMENT, ROUTER, LEASE, POOL ->
+                    holder.has(kind) && holdDown.isWithin(TrafficTimers.GRACE, step.now);
             };
             if (!counts) {
                 ignored.add(kind);
@@ -193,7 +194,8 @@ public final class NodeRanking {
 
     /** Returns true if no node has been better than this one for the first hold-down, apart from single pools. */
     public boolean isSettled(NodeId node) {
-        return evidence(node).history.hasBeen(State.STEADY, HoldDown.FIRST, step.now) && rank(node).obstacle().isEmpty();
+        return evidence(node).history.hasBeen(State.STEADY, HoldDown.FIRST, step.now)
+                && rank(node).obstacle().isEmpty();
     }
 
     /** Returns true if traffic may return to a node as a whole. Its other hold-downs are in its rank. */

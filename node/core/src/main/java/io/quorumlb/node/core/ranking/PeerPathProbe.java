@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.ranking;
 
-import java.util.function.Predicate;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
@@ -33,6 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -154,7 +154,9 @@ public final class PeerPathProbe {
         long heard = step.settings().voters().stream()
                 .filter(voter -> !silent(step, voter))
                 .count();
-        return votes(step, node, _ -> true) >= Math.min(heard, step.settings().majority()) ? own : PeerPathState.Result.UNDECIDED;
+        return votes(step, node, _ -> true) >= Math.min(heard, step.settings().majority())
+                ? own
+                : PeerPathState.Result.UNDECIDED;
     }
 
     /** Returns true if the node is silent, and its datapath is {@linkplain #finding found} dead. */
@@ -165,7 +167,11 @@ public final class PeerPathProbe {
     /** Returns true if a majority of the voters has found that, and hears this node. They can then commit the failover. */
     public static boolean isDeadByMajority(StepContext step, NodeId node) {
         return isDead(step, node)
-                && votes(step, node, voter -> hasHeardThisNode(step, voter, suspectedSince(step, node).orElseThrow()))
+                && votes(
+                                step,
+                                node,
+                                voter -> hasHeardThisNode(
+                                        step, voter, suspectedSince(step, node).orElseThrow()))
                         >= step.settings().majority();
     }
 
@@ -173,18 +179,25 @@ public final class PeerPathProbe {
     private static boolean hasHeardThisNode(StepContext step, NodeId voter, MonotonicTime since) {
         NodeId self = step.settings().self();
         return Optional.ofNullable(step.gossip().peers().get(voter))
-                .flatMap(PeerRecord::covering)
-                .flatMap(received -> Optional.ofNullable(received.heartbeat().peers().get(self))
-                        .map(age -> step.now.reached(since.plus(age).plus(received.age(step.now).minus(received.queued())))))
-                .orElse(Hubs.of(step).isSpoke())
-                && gatewayReport(step, voter).filter(report -> report.unresponsive().contains(self)).isEmpty();
+                        .flatMap(PeerRecord::covering)
+                        .flatMap(received -> Optional.ofNullable(
+                                        received.heartbeat().peers().get(self))
+                                .map(age -> step.now.reached(since.plus(age)
+                                        .plus(received.age(step.now).minus(received.queued())))))
+                        .orElse(Hubs.of(step).isSpoke())
+                && gatewayReport(step, voter)
+                        .filter(report -> report.unresponsive().contains(self))
+                        .isEmpty();
     }
 
     /** Counts the voters that have found a node dead, as this node has. */
     private static long votes(StepContext step, NodeId node, Predicate<NodeId> counts) {
         return step.settings().voters().stream()
                 .filter(voter -> voter.equals(step.settings().self())
-                        || (gatewayReport(step, voter).filter(report -> report.unresponsive().contains(node)).isPresent() && counts.test(voter)))
+                        || (gatewayReport(step, voter)
+                                        .filter(report -> report.unresponsive().contains(node))
+                                        .isPresent()
+                                && counts.test(voter)))
                 .count();
     }
 

@@ -49,13 +49,16 @@ final class HeldAddresses {
         if (!before.held().isEmpty() || !next.held().isEmpty()) {
             step.settings().segments().keySet().forEach(segment -> respond(step, segment, toAnnounce));
         }
-        List<IpAddress> taken = next.held().stream().filter(address -> !before.holds(address)).toList();
-        List<IpAddress> released = before.held().stream().filter(address -> !next.holds(address)).toList();
+        List<IpAddress> taken =
+                next.held().stream().filter(address -> !before.holds(address)).toList();
+        List<IpAddress> released =
+                before.held().stream().filter(address -> !next.holds(address)).toList();
         if (!taken.isEmpty()) {
             logTaken(step, taken);
         }
         // No other node needs to advertise an address that this switch has got.
-        if (!released.stream().allMatch(step.datapath().snapshot().map(ReadBack::respondsFor).orElse(_ -> false))) {
+        if (!released.stream()
+                .allMatch(step.datapath().snapshot().map(ReadBack::respondsFor).orElse(_ -> false))) {
             step.setTakeover(step.takeover().withReleases(step.takeover().releases() + 1));
         }
         if (!released.stream().allMatch(before.succeeded()::containsKey)) {

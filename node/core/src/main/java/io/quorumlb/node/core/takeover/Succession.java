@@ -1,11 +1,11 @@
 package io.quorumlb.node.core.takeover;
 
-import io.quorumlb.node.core.network.LinkFaults;
-import io.quorumlb.node.core.network.ArpBudget;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.gateway.GatewayPlan;
+import io.quorumlb.node.core.network.ArpBudget;
+import io.quorumlb.node.core.network.LinkFaults;
 import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.takeover.state.SegmentAddress;
@@ -51,7 +51,8 @@ public final class Succession {
                     ? WatchedAddress.first(target).afterSilence().taken()
                     : roundEnded ? known.of(target).afterSilence() : known.of(target);
             held.put(target.address(), next);
-            if (known == null || (roundEnded && HeldAddresses.isAnnouncementDue(next) && hasRoom(step, target, toAnnounce))) {
+            if (known == null
+                    || (roundEnded && HeldAddresses.isAnnouncementDue(next) && hasRoom(step, target, toAnnounce))) {
                 toAnnounce.add(target);
             }
         }

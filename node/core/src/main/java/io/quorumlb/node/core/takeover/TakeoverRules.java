@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.takeover;
 
-import io.quorumlb.node.core.ranking.NodeRanking;
 import static io.quorumlb.node.core.ranking.PeerPathProbe.isDead;
 
 import io.quorumlb.consensus.log.Leadership;
@@ -13,6 +12,7 @@ import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.network.LinkTargets;
 import io.quorumlb.node.core.network.NeighbourResolution;
+import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.ranking.PeerPathProbe;
 import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.StepContext;

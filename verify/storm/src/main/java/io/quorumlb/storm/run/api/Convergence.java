@@ -32,7 +32,10 @@ public final class Convergence {
      */
     public Optional<String> problem(List<String> listeners) {
         Optional<String> problem = check(
-                api.randomNode(), ListSegmentsRequest.getDefaultInstance(), ListSegmentsResponse.class, this::gatewayProblem);
+                api.randomNode(),
+                ListSegmentsRequest.getDefaultInstance(),
+                ListSegmentsResponse.class,
+                this::gatewayProblem);
         for (String node : Layout.NODES) {
             problem = problem.or(() -> check(
                     node,
@@ -41,10 +44,10 @@ public final class Convergence {
                     Convergence::nodeProblem));
         }
         return problem.or(() -> check(
-                        api.randomNode(),
-                        ListServicesRequest.getDefaultInstance(),
-                        ListServicesResponse.class,
-                        services -> serviceProblem(services, listeners)));
+                api.randomNode(),
+                ListServicesRequest.getDefaultInstance(),
+                ListServicesResponse.class,
+                services -> serviceProblem(services, listeners)));
     }
 
     private <R extends Message> Optional<String> check(

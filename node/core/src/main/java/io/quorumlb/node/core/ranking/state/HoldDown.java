@@ -57,7 +57,9 @@ public record HoldDown(NodeFault fault, Duration length, Optional<MonotonicTime>
     public HoldDown confirmed(NodeFault again, MonotonicTime now) {
         if (isRunning(now)) {
             // A smaller fault begins the hold-down of the larger one.
-            return again.share().least() < fault.share().least() ? ended(now) : new HoldDown(again, length, Optional.empty());
+            return again.share().least() < fault.share().least()
+                    ? ended(now)
+                    : new HoldDown(again, length, Optional.empty());
         }
         Duration wasFit = isWithin(length.plus(PROBATION), now) ? now.since(endedAt.orElseThrow()) : Duration.ZERO;
         Duration next = Collections.max(List.of(length.multipliedBy(2), wasFit.plus(wasFit.dividedBy(2))));
@@ -66,6 +68,14 @@ public record HoldDown(NodeFault fault, Duration length, Optional<MonotonicTime>
 
     /** Returns the unconfirmed fault that stands for a running hold-down. */
     public NodeFault asFault() {
-        return new NodeFault(fault.kind(), false, "is recovering: it " + fault.reason(), new NodeFault.Share(0, fault.share().equals(NodeFault.Share.UNKNOWN) ? 100 : fault.share().least()));
+        return new NodeFault(
+                fault.kind(),
+                false,
+                "is recovering: it " + fault.reason(),
+                new NodeFault.Share(
+                        0,
+                        fault.share().equals(NodeFault.Share.UNKNOWN)
+                                ? 100
+                                : fault.share().least()));
     }
 }
