@@ -89,6 +89,6 @@ final class TakeoverCluster {
     }
 
     int successions() {
-        return world.logged().getOrDefault("succession", 0);
+        return world.logged().getOrDefault("succession-began", 0);
     }
 }

@@ -77,7 +77,7 @@ final class HeldAddresses {
         if (step.takeover().succeeded().containsKey(taken.getFirst())) {
             step.logEvent(
                     Severity.INFO,
-                    "succession",
+                    "succession-began",
                     "answering for the addresses of a dead node until the commit count=%d addresses=%s",
                     taken.size(),
                     shown);
