@@ -98,7 +98,7 @@ class ControlEndpointTest {
                     () -> api.setFailoverTime(
                             request.setFailoverTimeMillis(millis).build()));
             assertEquals(Status.Code.INVALID_ARGUMENT, error.getStatus().getCode());
-            assertTrue(error.getMessage().contains("failover_time"), error::getMessage);
+            assertTrue(error.toString().contains("failover_time"), error::toString);
         }
         var _ = api.setFailoverTime(request.setFailoverTimeMillis(2_000).build());
         assertEquals(2_000, api.getClusterStatus(status).getFailoverTimeMillis());

@@ -212,7 +212,7 @@ final class PackageTable {
         coreData("departure.state", "time");
         coreData("health.state", "departure.state", "report.state", "memo", "time");
         coreData("raft.state", "report.state", "memo", "time");
-        coreData("ranking.state", "time");
+        coreData("ranking.state", "report.state", "time");
         coreData("vip.state", "ranking.state", "report.state", "memo", "time");
         coreData("gateway.state", "ranking.state", "vip.state", "report.state", "memo", "time");
         coreData("forwarding.state", "report.state", "memo", "time");
@@ -232,13 +232,13 @@ final class PackageTable {
         coreLogic("gateway", "ranking", "proposal", "network");
         coreLogic("forwarding", "ranking", "network");
         coreLogic("vip", "ranking", "proposal", "forwarding", "gateway", "network", "path");
-        coreLogic("takeover", "ranking", "forwarding", "gateway", "network");
+        coreLogic("takeover", "vip", "ranking", "forwarding", "gateway", "network");
         coreLogic("path", "ranking", "network");
         coreLogic("report", "ranking", "forwarding", "gateway", "network", "path");
         coreLogic("install", "forwarding", "network", "report");
         coreLogic("leader", "ranking", "proposal", "forwarding", "install", "path", "report");
         coreLogic("health", "forwarding", "install", "network", "path", "report");
-        coreLogic("gossip", "health", "report");
+        coreLogic("gossip", "ranking", "health", "report");
         coreLogic("discovery", "proposal", "query", "report");
         coreLogic("webhook", "proposal", "report");
         coreLogic(

@@ -196,8 +196,8 @@ public final class EchoRounds {
         var members = new MemberMtus(step, before.attachment(), mtu);
         Optional<String> mismatch = members.mismatch();
         step.markDirtyIf(!mismatch.equals(before.mismatch()));
-        return link.loss(judgeLoss(step, counted, peers, lost))
-                .size(judgeSize(step, counted, peers, mtu, members))
+        return link.loss(judgeLoss(counted, peers, lost))
+                .size(judgeSize(counted, peers, mtu, members))
                 .mismatch(mismatch)
                 .build();
     }
@@ -217,8 +217,7 @@ public final class EchoRounds {
                                 target -> isFor(target, result) && target.host().role() != EchoTarget.Role.MEMBER);
     }
 
-    private static LinkVerdict judgeLoss(
-            StepContext step, LinkQuality link, List<PathReport.Link> peers, boolean lost) {
+    private static LinkVerdict judgeLoss(LinkQuality link, List<PathReport.Link> peers, boolean lost) {
         Comparison loss = LinkComparison.loss(link, peers);
         return link.loss()
                 .after(
@@ -233,8 +232,7 @@ public final class EchoRounds {
                                                 link.attachment().interfaceName()));
     }
 
-    private static LinkVerdict judgeSize(
-            StepContext step, LinkQuality link, List<PathReport.Link> peers, int mtu, MemberMtus members) {
+    private static LinkVerdict judgeSize(LinkQuality link, List<PathReport.Link> peers, int mtu, MemberMtus members) {
         String where = link.attachment().interfaceName();
         OptionalInt missing = LinkComparison.missingMtu(mtu, members::need, peers);
         return link.size()

@@ -1,5 +1,7 @@
 package io.quorumlb.node.core.state;
 
+import static io.quorumlb.node.core.ranking.state.PeerPathState.PROBES;
+
 import io.quorumlb.consensus.model.FailoverTime;
 import io.quorumlb.node.core.gossip.state.GossipState;
 import java.time.Duration;
@@ -11,9 +13,6 @@ import java.util.List;
  * default's values. Timers that cover a restart or an election do not scale, but are ordered against the others here.
  */
 public record TrafficTimers(FailoverTime setting) {
-    /** The number of consecutive probes that find a switch dead. They all expire at the end of one window. */
-    public static final int PROBES = 5;
-
     /** Longer than a switch restart takes. */
     public static final Duration SWITCH_GRACE = Duration.ofSeconds(1);
 

@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.ranking.state;
 
-import io.quorumlb.node.core.state.TrafficTimers;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,6 +23,9 @@ public record PeerPathState(
         long failures,
         Optional<MonotonicTime> respondedAt,
         boolean adopted) {
+    /** The number of consecutive probes that find a switch dead. The first ones all expire at the end of one window. */
+    public static final int PROBES = 5;
+
     /** Probes overlap: after the first window, an unanswered one times out after this many periods. */
     private static final int TIMEOUT_PERIODS = 3;
 
@@ -50,7 +52,7 @@ public record PeerPathState(
     }
 
     public Result result() {
-        if (failures >= TrafficTimers.PROBES) {
+        if (failures >= PROBES) {
             return Result.DEAD;
         }
         return respondedAt.isPresent() ? Result.ANSWERS : adopted ? Result.DEAD : Result.UNDECIDED;
@@ -71,17 +73,17 @@ public record PeerPathState(
     /** Returns the timeout of the next probe. The first ones all expire at the end of the window. */
     public Duration timeout(Duration window) {
         return isInWindow()
-                ? window.multipliedBy(TrafficTimers.PROBES - probesSent).dividedBy(TrafficTimers.PROBES)
+                ? window.multipliedBy(PROBES - probesSent).dividedBy(PROBES)
                 : laterPeriod(window).multipliedBy(TIMEOUT_PERIODS);
     }
 
     public PeerPathState probeSent(MonotonicTime now, Duration window) {
-        Duration next = isInWindow() ? window.dividedBy(TrafficTimers.PROBES) : laterPeriod(window);
+        Duration next = isInWindow() ? window.dividedBy(PROBES) : laterPeriod(window);
         return new PeerPathState(now, next, probesSent + 1, failures, respondedAt, adopted);
     }
 
     private boolean isInWindow() {
-        return probesSent < TrafficTimers.PROBES && respondedAt.isEmpty();
+        return probesSent < PROBES && respondedAt.isEmpty();
     }
 
     private static Duration laterPeriod(Duration window) {
