@@ -13,6 +13,7 @@ import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.NodeCore;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.node.core.health.state.ProbeQueue;
+import io.quorumlb.node.core.network.state.Neighbour;
 import io.quorumlb.node.core.state.NodeEvent;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.time.MonotonicTime;
@@ -72,6 +73,7 @@ class LongRunningTest {
         return object instanceof RevisionHistory
                 || object instanceof Hop
                 || object instanceof ProbeQueue
+                || object instanceof Neighbour.Polling
                 || (object instanceof RecordEntry entry && entry.isTombstone())
                 || object.getClass().getSimpleName().startsWith("Sim");
     }
