@@ -67,15 +67,14 @@ class TakeoverSafetyTest {
         }
     }
 
-    /** The cuts that docs/limitations.md describes. In each, two nodes have lost their router too. */
-    private static final List<Cut> KNOWN = List.of(
-            new Cut(false, Event.OWNER_PAUSED, 0b001001, 0b101, 0),
-            new Cut(false, Event.OWNER_PAUSED, 0b101000, 0b101, 0),
-            new Cut(false, Event.NOTHING, 0b010100, 0b110, 0),
-            new Cut(false, Event.SURVIVOR_PAUSED, 0b010110, 0b110, 0));
+    /** The cut that docs/limitations.md describes, in which two nodes have lost their router too. */
+    private static final List<Cut> KNOWN = List.of(new Cut(false, Event.OWNER_PAUSED, 0b001001, 0b101, 0));
 
     /** Cuts in which a node took a source address that it could not use, or blamed a member for a lost reply. */
     private static final List<Cut> FIXED = List.of(
+            new Cut(false, Event.OWNER_PAUSED, 0b101000, 0b101, 0),
+            new Cut(false, Event.NOTHING, 0b010100, 0b110, 0),
+            new Cut(false, Event.SURVIVOR_PAUSED, 0b010110, 0b110, 0),
             new Cut(false, Event.NOTHING, 0b010111, 0b110, 0b001),
             new Cut(true, Event.NOTHING, 0b000001, 0b010, 0),
             new Cut(false, Event.SURVIVOR_PAUSED, 0b011001, 0b101, 0),
