@@ -17,7 +17,8 @@ from balancers import Quorumlb, add_failover_time, failover_time, on, query, run
 from failover import BUSY, CLIENT, STOP_FILE, busy_sessions, has_recovered
 
 # The second kind is still open, but not yet copied, when its node pauses.
-TRAFFIC = {"short": ("50", "/"), "young": ("20", "/slow?seconds=1")}
+# Each port is used again after 200 s, when no node remembers its previous connection.
+TRAFFIC = {"short": ("50", "/", "40000-49999"), "young": ("20", "/slow?seconds=1", "50000-53999")}
 TIMEOUT_SECONDS = 20
 REST_SECONDS = 1.5
 
@@ -42,13 +43,13 @@ def takeovers() -> int:
 
 
 @contextlib.contextmanager
-def traffic(target: str, rate: str, path: str) -> Iterator[list[dict[str, Any]]]:
+def traffic(target: str, rate: str, path: str, ports: str | None) -> Iterator[list[dict[str, Any]]]:
     """The list of the connections is complete after the context."""
     stop_file = STOP_FILE + rate
     on("client", "rm", "-f", stop_file)
     connections: list[dict[str, Any]] = []
     command = [*CLIENT, "/opt/lab/connect", "--json", "--timeout", str(TIMEOUT_SECONDS), "--target", target, "--rate", rate,
-               "--path", path, "--seconds", "7200", "--until", stop_file]
+               "--path", path, "--seconds", "7200", "--until", stop_file, *(["--source-ports", ports] if ports else [])]
     with tempfile.TemporaryFile("w+") as output:
         with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.DEVNULL):
             try:
@@ -66,6 +67,7 @@ def owner_of(vip: str) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="bench-vip --pauses", description=__doc__)
     parser.add_argument("--count", type=int, default=100, help="pauses (default: 100)")
+    parser.add_argument("--reuse-ports", action="store_true", help="let the client choose its ports, which it then reuses within seconds")
     add_failover_time(parser)
     options = parser.parse_args()
     balancer = Quorumlb("source_nat", "172.30.0.50", 80)
@@ -74,7 +76,8 @@ def main() -> int:
     failovers = moves = 0
     with contextlib.ExitStack() as running:
         running.enter_context(failover_time(options.failover_millis))
-        kinds = {name: running.enter_context(traffic(balancer.target, *kind)) for name, kind in TRAFFIC.items()}
+        kinds = {name: running.enter_context(traffic(balancer.target, rate, path, None if options.reuse_ports else ports))
+                 for name, (rate, path, ports) in TRAFFIC.items()}
         busy = running.enter_context(busy_sessions(balancer.target))
         time.sleep(3 * REST_SECONDS)
         for _ in range(options.count):
