@@ -13,6 +13,7 @@ import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.core.query.GenerationVerification;
 import io.quorumlb.node.core.query.GenerationVerifications;
+import io.quorumlb.node.core.ranking.state.HoldDown;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.LastCommit;
 import io.quorumlb.node.core.report.state.FindingCode;
@@ -87,8 +88,8 @@ class ServiceReadinessTest {
         cluster.admin("be1", AdminState.ENABLED);
 
         blind(n3, false);
-        Duration back = cluster.until(() -> n3.report().announced(), Duration.ofSeconds(10));
-        assertTrue(back.compareTo(Duration.ofSeconds(2)) > 0, "rise rounds: " + back);
+        Duration back = cluster.until(() -> n3.report().announced(), HoldDown.FIRST.plusSeconds(5));
+        assertTrue(back.compareTo(HoldDown.FIRST) > 0, back::toString);
         assertTrue(in(ClusterFixture.N3));
         assertEquals(1, n3.logged("node left service node=n3").size());
         assertEquals(1, n3.logged("node is back in service node=n3").size());
@@ -138,7 +139,7 @@ class ServiceReadinessTest {
         assertEquals(1, n3.logged(reason).size());
 
         n3.answering.add(ClusterFixture.BE1);
-        cluster.until(() -> n3.report().announces(ClusterFixture.VIP), Duration.ofSeconds(4));
+        cluster.until(() -> n3.report().announces(ClusterFixture.VIP), HoldDown.FIRST.plusSeconds(4));
     }
 
     @Test
