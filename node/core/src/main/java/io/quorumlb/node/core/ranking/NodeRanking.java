@@ -200,7 +200,7 @@ public final class NodeRanking {
 
     /** Returns true if traffic may return to a node as a whole. Its other hold-downs are in its rank. */
     public boolean isRecovered(NodeId node) {
-        return isSettled(node) && !isHeldDown(node, kind -> kind.scope() == Scope.NODE);
+        return isSettled(node) && !isHeldDown(node, kind -> kind.equals(Kind.ofNode(kind.fitness())));
     }
 
     /** Returns true if one of the selected faults is confirmed, or its hold-down is running. */

@@ -6,7 +6,13 @@ import io.quorumlb.consensus.model.VipGroup;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.path.FreshChecks;
 import io.quorumlb.node.core.path.FreshResults;
+import io.quorumlb.node.core.ranking.HoldDowns;
 import io.quorumlb.node.core.ranking.NodeRanking;
+import io.quorumlb.node.core.ranking.Rank;
+import io.quorumlb.node.core.report.state.Fitness;
+import io.quorumlb.node.core.report.state.NodeFault;
+import io.quorumlb.node.core.report.state.NodeFault.Kind;
+import io.quorumlb.node.core.report.state.NodeFault.Scope;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import java.util.List;
@@ -47,11 +53,23 @@ final class VipFailback {
         this.preferences = plan.preferences();
     }
 
-    /** Records that the plan has taken a VIP from its owner. */
-    void onFailover(IpAddress vip) {
-        model.vipGroupOf(vip)
-                .ifPresent(group -> failedOverTo.putIfAbsent(
-                        group.vips().getFirst(), plan.owner(vip).orElseThrow()));
+    /** Records that the plan has taken a VIP from an owner of the given rank. */
+    void onFailover(IpAddress vip, NodeId from, Rank rank) {
+        model.vipGroupOf(vip).ifPresent(group -> {
+            failedOverTo.putIfAbsent(group.vips().getFirst(), plan.owner(vip).orElseThrow());
+            if (rank.inService().fitness() != Fitness.FIT
+                    && !ranking.confirmedRank(from, vip).equals(rank)) {
+                HoldDowns.record(step, from, new NodeFault(unserved(group), true, rank.reason()));
+            }
+        });
+    }
+
+    /** Returns the fault of a node that ranks well, but has failed to serve a group. */
+    private Kind unserved(VipGroup group) {
+        return new Kind(
+                Fitness.BLOCKED,
+                Scope.NODE,
+                model.listenersOn(group.vips().getFirst()).getFirst().id());
     }
 
     /** Returns the groups of these VIPs that are not wholly on their first preferred node. */
@@ -66,9 +84,18 @@ final class VipFailback {
 
     /** Moves the whole group to a node that is ready for it. Returns the reason; empty if nothing moves. */
     Optional<String> move(VipGroup group) {
+        for (NodeId node : group.preferredNodes()) {
+            if (ranking.isHeldDown(node, unserved(group)::equals)) {
+                preferences
+                        .obstacle(group, node)
+                        .ifPresent(
+                                reason -> HoldDowns.record(step, node, new NodeFault(unserved(group), true, reason)));
+            }
+        }
         Optional<NodeId> target = targets(group)
                 .takeWhile(node -> !ownsAll(node, group))
-                .filter(node -> (node.equals(failedOverTo.get(group.vips().getFirst())) || ranking.isRecovered(node))
+                .filter(node -> (node.equals(failedOverTo.get(group.vips().getFirst()))
+                                || (ranking.isRecovered(node) && !ranking.isHeldDown(node, unserved(group)::equals)))
                         && preferences.obstacle(group, node).isEmpty()
                         && group.vips().stream()
                                 .allMatch(vip -> plan.obstacle(node, vip).isEmpty())

@@ -14,7 +14,6 @@ import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalKey;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
-import io.quorumlb.node.core.ranking.HoldDowns;
 import io.quorumlb.node.core.ranking.NodeHistories;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import io.quorumlb.node.core.ranking.Rank;
@@ -192,12 +191,7 @@ public final class VipFailover {
                 unserved.add(vip);
                 if (mayJudge(node) && plan.failOver(vip, rank)) {
                     reasons.add(node + " " + rank.reason());
-                    failback.onFailover(vip);
-                    if (rank.has(UNSERVED)
-                            && !ranking.isGone(node)
-                            && cluster.nodes().isForwarding(node)) {
-                        HoldDowns.record(step, node, new NodeFault(UNSERVED, true, rank.reason()));
-                    }
+                    failback.onFailover(vip, node, rank);
                     if (ranking.isGone(node)) {
                         lost.add(node);
                     }

@@ -58,7 +58,8 @@ public record NodeFault(Kind kind, boolean confirmed, String reason, Share share
     /**
      * The identity of a fault: nodes with faults of equal kinds are equally fit.
      *
-     * @param id the segment's or pool's ID, 4 or 6 for a router, the kind of damage for a link, and otherwise 0
+     * @param id the segment's or pool's ID, 4 or 6 for a router, the kind of damage for a link, a listener's ID for
+     *     a node that has not served its VIP, and otherwise 0
      */
     public record Kind(Fitness fitness, Scope scope, int id) implements Comparable<Kind> {
         private static final Comparator<Kind> WORST_FIRST =
