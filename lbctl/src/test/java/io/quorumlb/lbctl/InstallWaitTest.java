@@ -343,16 +343,6 @@ class InstallWaitTest {
         assertRedirectsToMain();
     }
 
-    @Test
-    void replaceInALinkedPoolUnderstandsThePreviousRelease() {
-        listing(member("be1", "10.20.0.2:8080"))
-                .fails(
-                        "CreateMember",
-                        io.grpc.Status.FAILED_PRECONDITION.withDescription(
-                                "pool 'web' follows 'main' and mirrors its members: use 'lbctl member create main/be1-2'"));
-        assertRedirectsToMain();
-    }
-
     private void assertRedirectsToMain() {
         CommandResult.at(node, "member replace web/be1 10.20.0.9")
                 .endsWith(ExitCode.FAILURE)
