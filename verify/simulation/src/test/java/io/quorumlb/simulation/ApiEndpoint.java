@@ -38,6 +38,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -102,7 +103,8 @@ final class ApiEndpoint {
                         requests -> Optional.of(world.lan.otherHosts(requests)),
                         new QueriedTable(),
                         CertificateInstaller.NONE,
-                        event -> node.deliver(node.life(), event))
+                        event -> node.deliver(node.life(), event),
+                        new SplittableRandom(node.now().nanos()))
                 .bindService();
     }
 

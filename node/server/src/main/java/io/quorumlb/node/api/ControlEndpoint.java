@@ -40,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Implements ControlService. Any node accepts any request: writes are forwarded to the leader, and reads are served
@@ -68,6 +69,7 @@ public final class ControlEndpoint implements BindableService {
      * @param sourceNat this node's source NAT connections
      * @param certificates installs this node's renewed certificates
      * @param loop delivers an event to this node's loop
+     * @param random draws the enrollments of new nodes
      */
     public ControlEndpoint(
             StateWatch watch,
@@ -83,7 +85,8 @@ public final class ControlEndpoint implements BindableService {
             LinkProbe probe,
             SourceNatTable sourceNat,
             CertificateInstaller certificates,
-            Consumer<NodeEvent> loop) {
+            Consumer<NodeEvent> loop,
+            RandomGenerator random) {
         var routes = new LeaderRoutes(log, links, () -> watch.current().leadership(), nanoTime);
         var reads = new ReadConsistency(watch, log, journal::index, reported, nanoTime);
         var writes = new WriteExecutor(
@@ -115,7 +118,8 @@ public final class ControlEndpoint implements BindableService {
                         maintenance,
                         transfer,
                         new ServeAloneHandler(watch, loop),
-                        new MoveGate(watch, loop, rpcs::now))
+                        new MoveGate(watch, loop, rpcs::now),
+                        random)
                 .register();
         new ConnectionRpcs(rpcs, watch, new ConnectionHandler(links, sourceNat, nanoTime), traffic).register();
         new CertificateRpcs(rpcs, watch, links, writes, certificates).register();

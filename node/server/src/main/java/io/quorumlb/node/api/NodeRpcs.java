@@ -29,6 +29,7 @@ import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import io.quorumlb.proto.v1.TransferLeadershipRequest;
 import io.quorumlb.proto.v1.TransferLeadershipResponse;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,19 +42,22 @@ record NodeRpcs(
         MaintenanceHandler maintenance,
         LeadershipTransferHandler leadershipTransfer,
         ServeAloneHandler serveAlone,
-        MoveGate gate) {
+        MoveGate gate,
+        RandomGenerator random) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRpcs.class);
 
     void register() {
         var removals = new RemovalHandler(watch, writes, gate, rpcs::now);
         var moves = new VipMoveHandler(watch, gate, rpcs::now);
         rpcs.read(ControlServiceGrpc.getListNodesMethod(), _ -> MembershipHandler.list(watch.current()));
-        rpcs.write(ControlServiceGrpc.getAddNodeMethod(), request -> MembershipHandler.of(request, rpcs.applied()));
+        rpcs.write(
+                ControlServiceGrpc.getAddNodeMethod(),
+                request -> MembershipHandler.of(request, rpcs.applied(), random));
         rpcs.write(
                 ControlServiceGrpc.getSetNodeRoleMethod(),
                 request -> MembershipHandler.of(request, rpcs.applied(), rpcs.now()));
         rpcs.plan(ControlServiceGrpc.getReplaceNodeMethod(), (request, origin) -> {
-            Command.SetNode command = MembershipHandler.of(request, rpcs.applied(), rpcs.now());
+            Command.SetNode command = MembershipHandler.of(request, rpcs.applied(), rpcs.now(), random);
             List<String> warnings = removals.depart(command.after().id(), origin, command);
             return WritePlan.of(
                     command,

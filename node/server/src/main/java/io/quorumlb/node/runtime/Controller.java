@@ -56,6 +56,7 @@ import io.quorumlb.proto.v1.GetMembershipResponse;
 import io.quorumlb.proto.v1.NodeTrace;
 import io.quorumlb.proto.v1.TracedPacket;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -206,7 +207,8 @@ public final class Controller {
                         probe,
                         sourceNat,
                         certificates,
-                        this::deliver),
+                        this::deliver,
+                        new SecureRandom()),
                 new PeerEndpoint(
                         () -> state().settings(),
                         (from, message) -> {

@@ -38,6 +38,7 @@ import io.quorumlb.proto.v1.NodeTrace;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -104,7 +105,8 @@ class DivergedNodeTest {
                     LinkProbe.NONE,
                     SourceNatTable.NONE,
                     CertificateInstaller.NONE,
-                    _ -> {});
+                    _ -> {},
+                    new SecureRandom());
             Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(endpoint)
                     .build()

@@ -16,6 +16,7 @@ import io.quorumlb.proto.v1.NodeTrace;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.util.List;
 
 /** A second API on the Raft log of a {@link StandaloneNode}. Its state is frozen until the test publishes a new one. */
@@ -44,7 +45,8 @@ final class LaggingNode implements AutoCloseable {
                 LinkProbe.NONE,
                 SourceNatTable.NONE,
                 CertificateInstaller.NONE,
-                _ -> {});
+                _ -> {},
+                new SecureRandom());
         InetAddress loopback = InetAddress.getLoopbackAddress();
         server = NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
                 .addService(control)

@@ -52,6 +52,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -111,7 +112,8 @@ public final class SecuredNode implements AutoCloseable {
                 LinkProbe.NONE,
                 connections,
                 CertificateInstaller.NONE,
-                _ -> {});
+                _ -> {},
+                new SecureRandom());
         guarded = access.guarded(control);
         grpc = ApiServer.start(
                 new ApiServer.Addresses(InetAddress.ofLiteral("127.0.0.4"), 0, 0),

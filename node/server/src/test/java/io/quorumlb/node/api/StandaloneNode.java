@@ -72,6 +72,7 @@ import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -172,7 +173,8 @@ final class StandaloneNode implements AutoCloseable {
                 requests -> probe.send(requests),
                 SourceNatTable.NONE,
                 CertificateInstaller.NONE,
-                inbox::deliver);
+                inbox::deliver,
+                new SecureRandom());
         server = ApiServer.start(
                 new ApiServer.Addresses(InetAddress.ofLiteral("127.0.0.3"), 0, 0),
                 open(control),

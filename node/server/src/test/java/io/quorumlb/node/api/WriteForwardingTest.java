@@ -33,6 +33,7 @@ import io.quorumlb.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -248,7 +249,8 @@ class WriteForwardingTest {
                                     LinkProbe.NONE,
                                     SourceNatTable.NONE,
                                     CertificateInstaller.NONE,
-                                    _ -> {})),
+                                    _ -> {},
+                                    new SecureRandom())),
                             new ApiServer.PeerConfig(leader.endpoint(), InsecureServerCredentials.create()),
                             node.watch,
                             _ -> true));

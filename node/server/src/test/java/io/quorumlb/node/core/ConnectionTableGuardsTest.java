@@ -27,6 +27,7 @@ import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import io.quorumlb.proto.v1.SetNodeMaintenanceRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,7 +92,7 @@ class ConnectionTableGuardsTest {
         var request = ReplaceNodeRequest.newBuilder().setId("n2").build();
         String error = assertThrows(
                         StatusRuntimeException.class,
-                        () -> MembershipHandler.of(request, sim.node(N1).state(), sim.now()))
+                        () -> MembershipHandler.of(request, sim.node(N1).state(), sim.now(), new SplittableRandom(1)))
                 .toString();
         assertTrue(error.contains("n3 " + GAP), error);
     }

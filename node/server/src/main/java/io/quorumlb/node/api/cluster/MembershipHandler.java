@@ -23,16 +23,14 @@ import io.quorumlb.proto.v1.ListNodesResponse;
 import io.quorumlb.proto.v1.RemoveNodeRequest;
 import io.quorumlb.proto.v1.ReplaceNodeRequest;
 import io.quorumlb.proto.v1.SetNodeRoleRequest;
-import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.random.RandomGenerator;
 
 /** Handles the RPCs that list and change the cluster's membership. */
 public final class MembershipHandler {
-    private static final SecureRandom RANDOM = new SecureRandom();
-
     private MembershipHandler() {}
 
     public static ListNodesResponse list(NodeState state) {
@@ -55,14 +53,14 @@ public final class MembershipHandler {
      * Returns the command that adds a node. A node that has not joined yet may be added again, for example to get a new
      * join token.
      */
-    public static Command.SetNode of(AddNodeRequest request, NodeState state) {
+    public static Command.SetNode of(AddNodeRequest request, NodeState state, RandomGenerator random) {
         requireBootstrapped(state);
         var added = new ClusterNode(
                 NodeNames.parseNew("id", request.getId()),
                 address(request.getAddress()),
                 role(request.getRole(), VotingRole.JOINING),
                 "",
-                newEnrollment(state),
+                newEnrollment(state, random),
                 request.getWitness());
         Optional<ClusterNode> expected = Optional.ofNullable(
                         state.cluster().nodes().members().get(added.id()))
@@ -93,7 +91,8 @@ public final class MembershipHandler {
         return new Command.SetNode(Optional.of(node), node.with(role));
     }
 
-    public static Command.SetNode of(ReplaceNodeRequest request, NodeState state, MonotonicTime now) {
+    public static Command.SetNode of(
+            ReplaceNodeRequest request, NodeState state, MonotonicTime now, RandomGenerator random) {
         ClusterNode node = requireNode(state, request.getId());
         reject(new DepartureGuards(state, node.id(), now).objection(DepartureGuards.Kind.REMOVAL));
         IpAddress address = request.getAddress().isEmpty() ? node.address() : address(request.getAddress());
@@ -115,13 +114,13 @@ public final class MembershipHandler {
             requireNoDirectMember(state, node);
         }
         boolean repeated = node.isAwaited() && !moves && !node.enrollment().isNone();
-        Enrollment enrollment = repeated ? node.enrollment() : newEnrollment(state);
+        Enrollment enrollment = repeated ? node.enrollment() : newEnrollment(state, random);
         return new Command.SetNode(
                 Optional.of(node), new ClusterNode(node.id(), address, role, "", enrollment, node.witness()));
     }
 
-    private static Enrollment newEnrollment(NodeState state) {
-        return state.cluster().supports(Feature.ENROLLMENTS) ? Enrollment.of(RANDOM.nextLong()) : Enrollment.NONE;
+    private static Enrollment newEnrollment(NodeState state, RandomGenerator random) {
+        return state.cluster().supports(Feature.ENROLLMENTS) ? Enrollment.of(random.nextLong()) : Enrollment.NONE;
     }
 
     public static Command.RemoveNode of(RemoveNodeRequest request, NodeState state, MonotonicTime now) {
