@@ -249,6 +249,8 @@ final class NatSession implements AutoCloseable {
                 ReportedPacket.of(next.get()).ifPresent(handshakes::add);
             } else if (next.get().cookie() == SourceNatFlows.REJECTED_ACK) {
                 ReportedPacket.of(next.get()).ifPresent(rejections::add);
+            } else if (next.get().cookie() == SourceNatFlows.RESET_AFTER_END) {
+                ReportedPacket.of(next.get()).ifPresent(unknown::onResetAfterEnd);
             } else if (SourceNatFlows.concernsDoubt(next.get().cookie())) {
                 ReportedPacket.of(next.get()).ifPresent(probes::onPacket);
             } else if (Cookie.isKind(next.get().cookie(), Cookie.Kind.REPORT)) {

@@ -51,6 +51,9 @@ final class Priorities {
         /** A peer's MAC address is not the client's. */
         static final Priority RELAYED = Priority.of(SENDER, 300);
 
+        /** Relays a copy of data after the end, because the client may have reused its port at a peer. */
+        static final Priority DATA_AFTER_END = Priority.of(SENDER, 250);
+
         static final Priority SHORT_LIVED_UPDATE = Priority.of(SENDER, 201);
 
         /** The second pass of a packet from another sender. */
@@ -245,6 +248,9 @@ final class Priorities {
 
         /** Withholds the reset that rejects the ACK of a young connection, which may belong to a peer's handshake. */
         static final Priority REJECTED_ACK = Priority.of(REPLY_UPKEEP, 115);
+
+        /** Withholds a reset after the end, because the client may have reused its port at a peer. */
+        static final Priority RESET_AFTER_END = Priority.of(REPLY_UPKEEP, 115);
 
         /** Withholds the SYN-ACK of a handshake for which the controller may try other members. */
         static final Priority CONTESTED = Priority.of(REPLY_UPKEEP, 114);

@@ -1,9 +1,11 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
+import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.SourceNatFlows.COOKIE;
 
 import io.quorumlb.net.IpFamily;
@@ -43,6 +45,11 @@ final class SenderFlows {
                             COOKIE,
                             Instruction.ApplyActions.of(call(PipelineTable.RELAY_COUNT)),
                             same));
+            ActionList relay = UnknownRequestFlows.relayUntranslated(intent, family);
+            if (!relay.actions().isEmpty()) {
+                Match data = SourceNatState.marked(TcpFlags.data(family), CLOSED, 0);
+                flows.add(SenderPriority.DATA_AFTER_END, SourceNatState.inState(data, 0, 0), COOKIE, relay.apply(), same);
+            }
             flows.add(
                     SenderPriority.UPDATE,
                     PATH.on(SourceNatState.MOVED).in(Headers.ip(family)),

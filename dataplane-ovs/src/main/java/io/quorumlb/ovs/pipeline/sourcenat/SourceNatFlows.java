@@ -36,6 +36,9 @@ public final class SourceNatFlows {
     /** The cookie of a withheld packet that shows an ACK not to fit its young connection: the ACK, or a member's reset. */
     public static final long REJECTED_ACK = Cookie.of(Cookie.Kind.REPORT, 0, PipelineTable.CLIENT_HOP.id());
 
+    /** The cookie of a withheld reset for a closed connection, whose client may have opened the next one at a peer. */
+    public static final long RESET_AFTER_END = Cookie.of(Cookie.Kind.REPORT, 0, PipelineTable.SENDER.id());
+
     /** The registers that a repaired ICMPv6 error needs to continue. */
     public static final List<Field> EGRESS_REGISTERS = List.of(Field.REG2, Registers.OUT_PORT);
 
@@ -45,7 +48,7 @@ public final class SourceNatFlows {
     static final long COOKIE = Cookie.of(Cookie.Kind.SOURCE_NAT, 0, 0);
     static final long NO_CONNECTION = Cookie.of(Cookie.Kind.NO_CONNECTION, 0, 0);
 
-    private static final int HEADER_BYTES = 256;
+    static final int HEADER_BYTES = 256;
 
     private final SwitchIntent intent;
     private final FlowList flows;

@@ -178,11 +178,17 @@ public final class SourceNatReplyFlows {
 
     /** A TCP client acknowledges what it receives, so only a UDP reply needs to mark its connection as carried. */
     private static void addUpkeep(SwitchIntent intent, IpFamily family, FlowList flows) {
+        Match rejection = TcpFlags.rstWithoutAck(family);
         flows.add(
                 ReplyUpkeepPriority.REJECTED_ACK,
-                marked(TcpFlags.rstWithoutAck(family), CARRIED, COPIED | MEMBER_FIN),
+                marked(rejection, CARRIED, COPIED | MEMBER_FIN),
                 SourceNatFlows.REJECTED_ACK,
                 SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
+        flows.add(
+                ReplyUpkeepPriority.RESET_AFTER_END,
+                marked(rejection, CLOSED, 0),
+                SourceNatFlows.RESET_AFTER_END,
+                ControllerLimit.UNKNOWN_PACKETS.byDestination().then(new Action.Controller(SourceNatFlows.HEADER_BYTES)).apply());
         if (intent.datapath() == DatapathType.NETDEV) {
             Action answered = SourceNatState.commit(intent.zones().clientSide(), SourceNatState.setUnanswered(false));
             add(

@@ -96,7 +96,17 @@ final class UnknownRequestFlows {
         }
     }
 
-    private static ActionList relay(SwitchIntent intent) {
+    /** Returns the actions that relay a copy of a translated TCP request as the client has sent it. */
+    static ActionList relayUntranslated(SwitchIntent intent, IpFamily family) {
+        return relay(
+                intent,
+                new Action.Move(
+                        family == IpFamily.IPV4 ? Field.CT_IPV4_DST : Field.CT_IPV6_DST, Headers.destination(family)),
+                new Action.Move(Field.CT_TP_SRC, Field.TCP_SRC),
+                new Action.Move(Field.CT_TP_DST, Field.TCP_DST));
+    }
+
+    private static ActionList relay(SwitchIntent intent, Action... rewrites) {
         List<Replication.Peer> peers =
                 intent.replication().map(Replication::receivers).orElse(List.of());
         if (peers.isEmpty()) {
@@ -105,6 +115,7 @@ final class UnknownRequestFlows {
         // OpenFlow drops a plain output to the ingress port.
         var actions = ControllerLimit.RELAYS
                 .bySource()
+                .then(rewrites)
                 .then(new Action.SetField(Field.IP_TTL, RELAYED_TTL), new Action.SetField(Field.IN_PORT, 0));
         for (Replication.Peer peer : peers) {
             actions = actions.then(

@@ -291,6 +291,12 @@ public final class Resets {
         ending.onReset(sender);
     }
 
+    /** Sends a member's reset, which the switch has translated and withheld, to its client. */
+    void passOn(ReportedPacket reset) {
+        ClientSide client = reset.clientSide(reset.original(), 0);
+        output.add(context.scope().toClient(client).reset(reset.tuple(), reset.tcp().sequence()));
+    }
+
     /** Sends the probes that are due, and the resets so far. */
     public void step() throws DatapathException {
         List<Ending> undeleted = new ArrayList<>();

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member in a handshake is never reset. The userspace datapath finds a connection only from the client's ACK on, which
  * can take any time. The relay carries the handshake meanwhile, and the member gives up a dead one by itself.
+ *
+ * <p>A closed entry hides that a packet is unknown: its client may have opened the next connection from the same port at a
+ * peer. If the member responds with a reset, that waits here until no peer has such a connection.
  */
 public final class UnknownPackets {
     /** A peer of the userspace datapath learns of a connection only from the relayed ACK. */
@@ -39,7 +42,12 @@ public final class UnknownPackets {
 
     private static final int HELD_MAX = 8192;
 
-    private record Held(ReportedPacket packet, long since) {}
+    /**
+     * A packet that awaits the peers' responses.
+     *
+     * @param afterEnd the packet is a member's reset for a closed connection
+     */
+    private record Held(ReportedPacket packet, long since, boolean afterEnd) {}
 
     /** One query to all peers. */
     private static final class Round {
@@ -75,7 +83,6 @@ public final class UnknownPackets {
 
     public void onPacket(ReportedPacket packet) {
         Tuple tuple = packet.tuple();
-        Held earlier = held.get(tuple);
         // A probe has the sequence number 0, and its handshake has no client.
         if (packet.tcp().has(TcpHeader.SYN) && packet.tcp().acknowledgement() != 1) {
             handshakes.putLast(tuple, context.now());
@@ -84,15 +91,31 @@ public final class UnknownPackets {
             }
         } else if (resets.hasEnded(tuple)) {
             resets.reset(packet, tuple);
-        } else if (context.scope().isActive() && (earlier != null || held.size() < HELD_MAX)) {
-            held.put(tuple, new Held(packet, earlier == null ? context.now() : earlier.since()));
+        } else {
+            hold(tuple, packet, false);
         }
+    }
+
+    public void onResetAfterEnd(ReportedPacket reset) {
+        hold(reset.original(), reset, true);
+    }
+
+    private void hold(Tuple tuple, ReportedPacket packet, boolean afterEnd) {
+        Held earlier = held.get(tuple);
+        if (context.scope().isActive() && (earlier != null || held.size() < HELD_MAX)) {
+            held.put(tuple, new Held(packet, earlier == null ? context.now() : earlier.since(), afterEnd));
+        }
+    }
+
+    /** Forgets the packet of a tuple if a connection explains it. Returns true if the packet is still held. */
+    private boolean explain(Tuple tuple, boolean closed) {
+        return held.computeIfPresent(tuple, (_, entry) -> closed && entry.afterEnd() ? entry : null) != null;
     }
 
     public void step() throws DatapathException {
         Round running = round;
         if (running != null) {
-            running.found.forEach(copy -> List.of(copy.request(), copy.reply()).forEach(held::remove));
+            running.found.forEach(copy -> List.of(copy.request(), copy.reply()).forEach(tuple -> explain(tuple, copy.isClosed())));
             // The source port of a closed connection may have a new handshake, whose replies its copy would capture.
             running.found.removeIf(NatCopy::isClosed);
             var _ = CopyStore.store(context, running.found, _ -> {});
@@ -149,7 +172,9 @@ public final class UnknownPackets {
         }
         for (Tuple tuple : stillUnknown(finished.wanted)) {
             Held entry = held.remove(tuple);
-            if (entry != null && (entry.packet().tcp().has(TcpHeader.SYN) || !mayBeInHandshake(tuple))) {
+            if (entry != null && entry.afterEnd()) {
+                resets.passOn(entry.packet());
+            } else if (entry != null && (entry.packet().tcp().has(TcpHeader.SYN) || !mayBeInHandshake(tuple))) {
                 resets.reset(entry.packet(), tuple);
             }
         }
@@ -166,10 +191,9 @@ public final class UnknownPackets {
         List<Optional<NatConnection>> replies = context.table().byReply(tuples);
         List<Tuple> unknown = new ArrayList<>();
         for (int index = 0; index < tuples.size(); index++) {
-            if (requests.get(index).isEmpty() && replies.get(index).isEmpty()) {
+            Optional<NatConnection> found = requests.get(index).isPresent() ? requests.get(index) : replies.get(index);
+            if (found.isEmpty() || explain(tuples.get(index), found.get().client().state().isClosed())) {
                 unknown.add(tuples.get(index));
-            } else {
-                held.remove(tuples.get(index));
             }
         }
         return unknown;

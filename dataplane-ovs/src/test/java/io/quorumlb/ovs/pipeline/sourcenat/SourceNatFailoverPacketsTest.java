@@ -368,6 +368,53 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         }
     }
 
+    /** As after a failover during the handshake. The member either still has the earlier socket or rejects its packets. */
+    @ParameterizedTest
+    @CsvSource({"IPV4, true", "IPV4, false", "IPV6, true", "IPV6, false"})
+    void youngConnectionSurvivesAMoveToTheClosedEntriesOfItsClientPort(IpFamily tested, boolean memberFirst)
+            throws DatapathException {
+        family = tested;
+        serve(pool(1));
+        steer(2, 1);
+        Connection first = connect(net.client(), 80);
+        if (memberFirst) {
+            first.server().hangUp(first.greeting());
+        }
+        net.client().finish(first.greeting());
+        net.client().reset(first.greeting());
+        awaitClosed(first.port());
+
+        net.node(1).stopController();
+        net.node(1).ovs().appctl("dpctl/flush-conntrack");
+        steer(1, 1);
+        Connection next = connect(net.client(), 80, first.port());
+        steer(2, 1);
+
+        assertEquals(FlatHost.OK, next.echo(100));
+        var _ = net.node(1).datapath();
+        awaitCopied(next);
+        assertEquals(FlatHost.OK, next.echo(20_000));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void clientThatHasMissedTheResetOfItsMemberGetsTheNext(IpFamily tested) throws DatapathException {
+        family = tested;
+        serve(pool(1));
+        Connection open = connect(net.client(), 80);
+        awaitCopied(open);
+        Namespace client = net.client().namespace();
+        client.run("nft", "table inet lossy { chain input { type filter hook input priority 0; tcp flags rst,ack / rst,ack drop; }; }");
+        try {
+            open.server().abort(open.greeting());
+            awaitClosed(open.port());
+
+            assertEquals(RESET, open.echo(100));
+        } finally {
+            client.run("nft", "delete table inet lossy");
+        }
+    }
+
     /** The SYN reopens the closed copy, and its SYN-ACK looks like one for a connection of node 1. */
     @Test
     void clientReusesItsPortAtTheNodeThatHasTakenOverTheSourceAddress() throws DatapathException {
