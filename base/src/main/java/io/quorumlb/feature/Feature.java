@@ -161,7 +161,9 @@ public enum Feature {
     /** A service's port pools and the port of its TCP check depend neither on the members' stored port nor on earlier settings. */
     DECLARED_PORTS(7),
     /** The cluster has a failover time. A node votes on a silent peer, and checks a router that a peer has lost. */
-    FAILOVER_TIME(7);
+    FAILOVER_TIME(7),
+    /** A segment may be routed. */
+    ROUTED_SEGMENTS(7);
 
     private static final int HIGHEST_LEVEL =
             Arrays.stream(values()).mapToInt(Feature::level).max().orElseThrow();

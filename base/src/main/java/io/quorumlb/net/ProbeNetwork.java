@@ -24,7 +24,9 @@ public final class ProbeNetwork {
         /** Destinations of probes, each for one VIP on one member. */
         PROBES(0xc_0000, 0x3_0000),
         /** Outer sources, each for one network that may send overflow. */
-        SENDERS(0xf_0000, 0xffff);
+        SENDERS(0xf_0000, 0xf000),
+        /** Outer addresses, each for one other node of a routed segment. */
+        PEERS(0xf_f000, 0xfff);
 
         private final int first;
         private final int size;

@@ -18,6 +18,9 @@ public record Tunnel(TunnelType type, int key, int mtu) {
     /** The MAC address of every member's VXLAN interface, so that the nodes need not resolve it. */
     public static final MacAddress MEMBER_MAC = MacAddress.parse("02:51:55:00:00:02");
 
+    /** The inner destination of the VXLAN packets between nodes, by which a tc filter tells them from the host's own. */
+    public static final MacAddress PEER_MAC = MacAddress.parse("02:51:55:00:00:03");
+
     public static final Tunnel DEFAULT = new Tunnel(TunnelType.VXLAN, 0x5155, 1500);
 
     /** Checks the ranges. */

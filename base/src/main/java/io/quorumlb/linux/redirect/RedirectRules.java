@@ -1,5 +1,6 @@
 package io.quorumlb.linux.redirect;
 
+import io.quorumlb.net.Tunnel;
 import io.quorumlb.linux.network.NetworkDevice;
 import io.quorumlb.linux.redirect.U32Filter.Chain;
 import io.quorumlb.linux.redirect.U32Filter.Hook;
@@ -75,6 +76,15 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd, Optional
      * matched, because any local user can list the filters.
      */
     private static final List<Match> CONNECTION_COPY = List.of(new Match(0, 0x0103, 0x0fff), new Match(4, 0, 0xf0));
+
+    /** IPv4 without options and unfragmented, UDP, and the destination port. */
+    private static final List<Match> VXLAN = List.of(
+            new Match(0, 0x4500_0000, 0xff00_0000),
+            new Match(4, 0, 0x3fff),
+            new Match(8, 17 << 16, 0x00ff_0000),
+            new Match(20, Tunnel.VXLAN_PORT, 0xffff));
+
+    private static final int VXLAN_PAYLOAD = 20 + 8 + 8;
 
     /** A hash table of addresses. */
     @SuppressWarnings("ImmutableEnumChecker") // Chain is an immutable record.
@@ -162,6 +172,15 @@ record RedirectRules(MacAddress mac, int shared, NetworkDevice hostEnd, Optional
         List<Match> keys = new ArrayList<>(mac(ETH_DESTINATION));
         keys.add(new Match(Table.IPV4_DESTINATION.offset, 0, -1));
         return act(IPV4_IN, 2, keys, new Mirred(LOOPBACK_INDEX, Hook.EGRESS, false));
+    }
+
+    /** Returns the filter for the VXLAN packets of other nodes. The kernel datapath gets them from the host instead. */
+    Optional<U32Filter> peerTunnel() {
+        List<Match> keys = new ArrayList<>(mac(ETH_DESTINATION));
+        keys.addAll(VXLAN);
+        keys.addAll(mac(VXLAN_PAYLOAD, Tunnel.PEER_MAC));
+        return Optional.of(act(IPV4_IN, 3, keys, new Mirred(hostEnd.index(), Hook.EGRESS, false)))
+                .filter(_ -> kernelPort.isEmpty());
     }
 
     /** Returns the filters on the veth's host end. The host gets a copy of the switch's announcements. */

@@ -409,6 +409,7 @@ public record SharedInterface(String name, String hostEnd, String switchEnd) {
     private static Set<U32Filter> desired(RedirectRules rules, SortedSet<IpAddress> addresses, boolean guarded) {
         Set<U32Filter> desired = new LinkedHashSet<>(rules.base());
         desired.add(rules.bypassProbe());
+        rules.peerTunnel().ifPresent(desired::add);
         desired.addAll(guarded ? rules.priorityTagged() : List.of());
         addresses.forEach(address -> desired.addAll(rules.of(address)));
         return desired;

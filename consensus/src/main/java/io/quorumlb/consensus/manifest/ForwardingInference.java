@@ -140,7 +140,7 @@ public final class ForwardingInference {
             if (segment == null) {
                 continue;
             }
-            if (!segment.nextHop(address).equals(address)) {
+            if (segment.isRemote(address)) {
                 return Optional.of("member %s is behind a router".formatted(address));
             }
             Optional<String> reason = checked.add(segment.name()) ? obstacle(segment, listeners) : Optional.empty();
@@ -159,6 +159,9 @@ public final class ForwardingInference {
     }
 
     private Optional<String> obstacle(Segment segment, List<CreateListener> listeners) {
+        if (segment.routed()) {
+            return Optional.of("segment %s is routed".formatted(segment.name()));
+        }
         return isShared.test(segment.name())
                 ? Optional.of("segment %s is a shared link".formatted(segment.name()))
                 : listeners.stream()

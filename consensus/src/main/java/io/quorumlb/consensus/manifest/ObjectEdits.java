@@ -68,6 +68,10 @@ final class ObjectEdits<T> {
 
     static List<Command.Edit> of(Segment before, Segment after) {
         String name = after.name();
+        if (before.routed() != after.routed()) {
+            String field = "segments[%s].routed".formatted(name);
+            throw new ImmutableFieldException(field, field + ": " + before.describeFixedKind());
+        }
         if (before.isRenumberedBy(after)) {
             throw new ImmutableFieldException(
                     "segments[%s].prefix".formatted(name),

@@ -1,5 +1,7 @@
 package io.quorumlb.consensus.manifest;
 
+import io.quorumlb.net.IpFamily;
+import java.util.stream.Stream;
 import io.quorumlb.consensus.machine.command.Command.CreateMember;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Model;
@@ -62,9 +64,7 @@ public final class SegmentInference {
                 segment.networks().stream()
                         .map(network -> InterfacePrefix.parse(network.prefix().toString()))
                         .toList(),
-                segment.networks().stream()
-                        .filter(network -> network.router().isPresent())
-                        .map(network -> network.prefix().family())
+                Stream.of(IpFamily.values()).filter(segment::hasRouter)
                         .toList());
     }
 

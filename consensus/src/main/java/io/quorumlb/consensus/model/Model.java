@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.model;
 
+import java.util.Map;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -351,11 +352,20 @@ public final class Model {
         return vipGroupOf(vip).map(VipGroup::preferredNodes).orElse(List.of());
     }
 
-    /** Returns the neighbour whose MAC address leads to a member: the member itself, or its segment's router. */
-    public IpAddress nextHop(Member member) {
+    /** Returns the first routed segment. */
+    public Optional<Segment> routedSegment() {
+        return segments.values().stream().filter(Segment::routed).findFirst();
+    }
+
+    /**
+     * Returns the neighbour whose MAC address leads from a node to a member: the member itself, or a router.
+     *
+     * @param nextHops that node's next hops
+     */
+    public IpAddress nextHop(Member member, Map<IpFamily, IpAddress> nextHops) {
         IpAddress address = member.key().address();
         Segment segment = segments.get(member.segmentId());
-        return segment == null ? address : segment.nextHop(address);
+        return segment == null ? address : segment.nextHop(address, nextHops);
     }
 
     /** Returns true if the pool exists and is a single-primary pool. */

@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.model;
 
+import java.util.Map;
 import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -15,15 +16,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An L2 network that contains members or owned VIPs.
+ * A network that leads to members: an L2 network, which may also contain owned VIPs, or a routed one.
  *
  * @param id 1..65535, assigned by the state machine
  * @param name unique among segments
  * @param networks one IP network per address family, IPv4 first
+ * @param routed true if each node has its own subnet and router. The prefixes are then on no link, and contain only the
+ *     nodes' gateway and source addresses
  * @param meta labels and the revision of the last change
  */
 @RecordBuilder
-public record Segment(int id, String name, List<Network> networks, ObjectMeta meta)
+public record Segment(int id, String name, List<Network> networks, boolean routed, ObjectMeta meta)
         implements ConfigObject, SegmentBuilder.With {
     private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/64");
 
@@ -175,6 +178,20 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
             throw new IllegalArgumentException(
                     "segment %s has two networks of the same address family: %s".formatted(name, text(networks)));
         }
+        for (Network network : routed ? networks : List.<Network>of()) {
+            network.router().ifPresent(router -> {
+                String field = router.family() == IpFamily.IPV4 ? "segment.router" : "segment.router6";
+                throw new InvalidFieldException(
+                        field,
+                        "%s: a routed segment cannot have the router %s, because each node uses its own: set uplink.nextHop in node.yaml instead"
+                                .formatted(field, router));
+            });
+        }
+    }
+
+    /** Creates an L2 segment. */
+    public Segment(int id, String name, List<Network> networks, ObjectMeta meta) {
+        this(id, name, networks, false, meta);
     }
 
     /** Creates a segment without labels. */
@@ -203,15 +220,17 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
                         .isPresent());
     }
 
+    /** Returns the reason why {@link #routed} cannot change, with the alternative. */
+    public String describeFixedKind() {
+        return "segment '%s' is %s, which cannot change: set routed to %b, or create another segment and move the members"
+                .formatted(name, routed ? "routed" : "a layer 2 network", routed);
+    }
+
     /** Returns a copy in which the gateway and source addresses of one node belong to another. */
     public Segment withGatewaysMoved(NodeId from, NodeId to) {
-        return new Segment(
-                id,
-                name,
-                networks.stream()
+        return withNetworks(networks.stream()
                         .map(network -> network.withNodeReplaced(from, to))
-                        .toList(),
-                meta);
+                        .toList());
     }
 
     /** Returns true if one of the networks contains the address. */
@@ -261,9 +280,28 @@ public record Segment(int id, String name, List<Network> networks, ObjectMeta me
         return network(family).flatMap(Network::router);
     }
 
-    /** Returns the neighbour that leads to an address: the router if the address is outside the segment, else itself. */
-    public IpAddress nextHop(IpAddress address) {
-        return contains(address) ? address : router(address.family()).orElse(address);
+    /**
+     * Returns the router of an address family that one node uses.
+     *
+     * @param nextHops that node's next hops
+     */
+    public Optional<IpAddress> router(IpFamily family, Map<IpFamily, IpAddress> nextHops) {
+        return routed ? network(family).map(_ -> nextHops.get(family)) : router(family);
+    }
+
+    /** Returns true if the segment leads to members of an address family outside its prefix. */
+    public boolean hasRouter(IpFamily family) {
+        return network(family).filter(network -> routed || network.router().isPresent()).isPresent();
+    }
+
+    /** Returns true if the nodes reach an address through a router. */
+    public boolean isRemote(IpAddress address) {
+        return !contains(address) && hasRouter(address.family());
+    }
+
+    /** Returns a node's neighbour that leads to an address: the router if the address is outside the segment, else itself. */
+    public IpAddress nextHop(IpAddress address, Map<IpFamily, IpAddress> nextHops) {
+        return contains(address) ? address : router(address.family(), nextHops).orElse(address);
     }
 
     /** Returns the prefixes for display, for example {@code 10.20.0.0/24, fd00:20::/64}. */

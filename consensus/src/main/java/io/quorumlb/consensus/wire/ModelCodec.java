@@ -39,6 +39,7 @@ public final class ModelCodec {
         var message = io.quorumlb.proto.v1.Segment.newBuilder()
                 .setId(segment.id())
                 .setName(segment.name())
+                .setRouted(segment.routed())
                 .putAllLabels(segment.meta().labels().values())
                 .setRevision(segment.meta().revision());
         for (Segment.Network network : segment.networks()) {
@@ -95,6 +96,7 @@ public final class ModelCodec {
                 WireField.number("segment.id", message.getId()),
                 message.getName(),
                 networks,
+                message.getRouted(),
                 meta("segment", message.getLabelsMap(), message.getRevision()));
     }
 

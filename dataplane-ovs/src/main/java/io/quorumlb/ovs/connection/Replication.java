@@ -1,5 +1,11 @@
 package io.quorumlb.ovs.connection;
 
+import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.net.Ipv4Address;
+import io.quorumlb.net.Tunnel;
+import java.util.stream.Stream;
+import java.util.Optional;
 import io.quorumlb.net.MacAddress;
 import java.util.List;
 
@@ -26,13 +32,40 @@ public record Replication(long tag, List<Peer> receivers, List<Peer> senders, bo
     }
 
     /**
-     * A path to another node on a common link.
+     * A path to another node.
      *
      * @param port the OpenFlow port towards the link
      * @param local this node's MAC address on the link
      * @param remote the other node's MAC address on the link
+     * @param tunnel present if the link is routed. The frames that come out of it continue as if from the link
      */
-    public record Peer(int port, MacAddress local, MacAddress remote) {}
+    public record Peer(int port, MacAddress local, MacAddress remote, Optional<PeerTunnel> tunnel) {
+        /** Creates a path on a common link. */
+        public Peer(int port, MacAddress local, MacAddress remote) {
+            this(port, local, remote, Optional.empty());
+        }
+
+        /** Returns the actions that address a frame to the node and send it. */
+        public List<Action> send() {
+            return Stream.concat(
+                            Stream.of(
+                                    new Action.SetField(Field.ETH_SRC, local.value()),
+                                    new Action.SetField(Field.ETH_DST, remote.value())),
+                            output().stream())
+                    .toList();
+        }
+
+        /** Returns the actions that send a frame which has both MAC addresses already. */
+        public List<Action> output() {
+            return tunnel.<List<Action>>map(through -> List.of(
+                            new Action.SetField(Field.ETH_DST, Tunnel.PEER_MAC.value()),
+                            new Action.SetField(
+                                    Field.TUN_DST, Integer.toUnsignedLong(((Ipv4Address) through.destination()).bits())),
+                            new Action.SetField(Field.TUN_ID, through.key()),
+                            new Action.Output(through.port())))
+                    .orElseGet(() -> List.of(new Action.Output(port)));
+        }
+    }
 
     /** Returns this replication with another fill state. */
     public Replication withFilling(boolean other) {

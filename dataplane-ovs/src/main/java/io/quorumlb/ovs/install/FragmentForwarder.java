@@ -60,37 +60,31 @@ final class FragmentForwarder {
         if (FragmentFlows.mayBeSeparated(received.cookie())
                 && buffer.lacksFirst(fragment.get().packet())) {
             intent.replication()
-                    .flatMap(replication ->
-                            relay(received, fragment.get().packet().source(), replication.receivers(), nowNanos))
-                    .ifPresent(responses::add);
+                    .ifPresent(replication -> responses.addAll(relay(fragment.get(), replication.receivers(), nowNanos)));
         }
         responses.addAll(Collections.nCopies(buffer.takeFailures(COUNTED_MAX), count(Cookie.Kind.REASSEMBLY_FAILED)));
         return Collections.unmodifiableList(responses);
     }
 
-    private Optional<OutgoingFrame> relay(
-            IncomingFrame fragment, IpAddress sender, List<Replication.Peer> peers, long nowNanos) {
+    private List<OutgoingFrame> relay(IpFragment fragment, List<Replication.Peer> peers, long nowNanos) {
         if (nowNanos / SECOND_NANOS != relaySecond) {
             relaySecond = nowNanos / SECOND_NANOS;
             relayedFrames = 0;
             Arrays.fill(relayedByGroup, 0);
         }
-        int group = ControllerLimit.groupOf(sender);
+        int group = ControllerLimit.groupOf(fragment.packet().source());
         if (peers.isEmpty()
                 || relayedByGroup[group] + peers.size() > RELAYED_FRAMES_PER_SECOND
                 || relayedFrames + peers.size() > 2 * RELAYED_FRAMES_PER_SECOND) {
-            return Optional.empty();
+            return List.of();
         }
         relayedByGroup[group] += peers.size();
         relayedFrames += peers.size();
-        return Optional.of(new OutgoingFrame(
-                fragment.frame(),
-                peers.stream()
-                        .flatMap(peer -> Stream.<Action>of(
-                                new Action.SetField(Field.ETH_SRC, peer.local().value()),
-                                new Action.SetField(Field.ETH_DST, peer.remote().value()),
-                                new Action.Output(peer.port())))
-                        .toList()));
+        List<Action> send = peers.stream().flatMap(peer -> peer.send().stream()).toList();
+        // A full-size fragment leaves no room for a tunnel's headers.
+        boolean tunnelled = peers.stream().anyMatch(peer -> peer.tunnel().isPresent());
+        return (tunnelled ? fragment.split() : List.of(fragment.frame()))
+                .stream().map(frame -> new OutgoingFrame(frame, send)).toList();
     }
 
     /** The listener of a {@code nat} pool's reply is known only after its translation, so {@link #onExit} checks that. */

@@ -126,7 +126,7 @@ final class OvsConnectionTable implements ConnectionTable {
         return replication.receivers().stream()
                 .map(peer -> new OutgoingFrame(
                         new CopyFrame(replication.tag(), kind, entry).bytes(peer.local(), peer.remote()),
-                        List.of(new Action.Output(peer.port()))));
+                        peer.output()));
     }
 
     /** With SYN, the segment passes stateful firewalls although it is outside the window. */

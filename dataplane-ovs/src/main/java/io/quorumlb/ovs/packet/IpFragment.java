@@ -138,26 +138,40 @@ public final class IpFragment {
         if (whole.length <= IP + MTU) {
             return List.of(whole);
         }
-        boolean ipv4 = isIpv4(whole);
+        return isIpv4(whole)
+                ? split(whole, IPV4_END, 0, true, 0, id)
+                : split(whole, IPV6_END, 0, true, whole[IP + 6], id);
+    }
+
+    /** Returns the frame of this fragment. */
+    public byte[] frame() {
+        return frame.clone();
+    }
+
+    /** Cuts this fragment into ones that fit {@link #MTU}, without IPv4 options. */
+    public List<byte[]> split() {
+        return split(frame, payloadAt, offset, last, isIpv4(frame) ? 0 : frame[IPV6_END], packet.id());
+    }
+
+    /** Cuts the payload that starts at an index of the frame, and at an offset of its packet. */
+    private static List<byte[]> split(byte[] source, int from, int offset, boolean last, int nextHeader, int id) {
+        boolean ipv4 = isIpv4(source);
         int header = ipv4 ? IPV4_END : IPV6_END;
         int payloadAt = ipv4 ? header : header + UNIT;
         int step = (IP + MTU - payloadAt) & -UNIT;
         List<byte[]> frames = new ArrayList<>();
-        for (int offset = 0; header + offset < whole.length; offset += step) {
-            int length = Math.min(step, whole.length - header - offset);
-            boolean more = header + offset + length < whole.length;
-            var part = new FrameWriter(payloadAt + length).octets(Arrays.copyOf(whole, header));
+        for (int at = from; at < source.length; at += step) {
+            int length = Math.min(step, source.length - at);
+            int position = offset + at - from;
+            boolean more = !last || at + length < source.length;
+            var part = new FrameWriter(payloadAt + length).octets(Arrays.copyOf(source, header));
             if (!ipv4) {
-                part = part.octet(whole[IP + 6])
-                        .octet(0)
-                        .uint16(offset | (more ? 1 : 0))
-                        .uint32(id);
+                part = part.octet(nextHeader).octet(0).uint16(position | (more ? 1 : 0)).uint32(id);
             }
-            byte[] frame = part.octets(Arrays.copyOfRange(whole, header + offset, header + offset + length))
-                    .frame();
+            byte[] frame = part.octets(Arrays.copyOfRange(source, at, at + length)).frame();
             frames.add(
                     ipv4
-                            ? finishIpv4(frame, (offset / UNIT) | (more ? MORE_IPV4 : 0))
+                            ? finishIpv4(frame, (position / UNIT) | (more ? MORE_IPV4 : 0))
                             : finishIpv6(frame, IPPROTO_FRAGMENT));
         }
         return Collections.unmodifiableList(frames);

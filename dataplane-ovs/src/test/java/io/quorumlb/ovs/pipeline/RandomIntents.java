@@ -158,7 +158,7 @@ final class RandomIntents {
                 new TreeSet<>(
                         PEERS.stream().map(peer -> mac(network, 10 + peer)).toList()),
                 byFamily(some(FAMILIES), _ -> mac(network, 1)),
-                byFamily(FAMILIES, family -> prefix(family, network)));
+                byFamily(FAMILIES, family -> prefix(family, network)), false);
     }
 
     private ServedPool pool(int id, IpFamily family) {

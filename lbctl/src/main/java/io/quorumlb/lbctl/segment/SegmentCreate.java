@@ -60,6 +60,12 @@ public final class SegmentCreate implements WriteCommand {
     @Option(names = "--router6", paramLabel = "ADDRESS", description = "IPv6 router, in addition to an IPv4 router.")
     private Optional<String> router6 = Optional.empty();
 
+    @Option(
+            names = "--routed",
+            description =
+                    "The nodes share no layer 2 network. PREFIX then has only their gateway and source addresses, which BGP announces.")
+    private boolean routed;
+
     @Mixin
     private final LabelOptions labels = new LabelOptions();
 
@@ -73,7 +79,7 @@ public final class SegmentCreate implements WriteCommand {
     public ExitCode run(Session session) {
         session.takeOver(takeOver.addresses());
         wait.check();
-        Segment.Builder segment = Segment.newBuilder().setName(name).putAllLabels(labels.labels());
+        Segment.Builder segment = Segment.newBuilder().setName(name).setRouted(routed).putAllLabels(labels.labels());
         if (prefix.contains(":") && prefix6.isEmpty()) {
             segment.setPrefix6(prefix);
         } else {

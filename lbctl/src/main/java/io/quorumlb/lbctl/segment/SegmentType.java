@@ -50,11 +50,11 @@ public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment>
                         .filter(SegmentType::isFailedOver)
                         .map(gateway -> gateway.getAddress() + " at " + gateway.getOwner())
                         .collect(Collectors.joining(", "))),
-                bothFamilies(segment.getRouter(), segment.getRouter6()),
+                segment.getRouted() ? Cell.of("each node's own") : bothFamilies(segment.getRouter(), segment.getRouter6()),
                 byNode(segment.getSourceAddressesList())));
         if (objects.stream()
                 .allMatch(segment ->
-                        segment.getRouter().isEmpty() && segment.getRouter6().isEmpty())) {
+                        !segment.getRouted() && segment.getRouter().isEmpty() && segment.getRouter6().isEmpty())) {
             table.table().wideOnly("ROUTER");
         }
         objects.forEach(segment -> segment.getGatewaysList().stream()

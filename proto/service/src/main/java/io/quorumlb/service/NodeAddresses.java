@@ -29,6 +29,13 @@ public record NodeAddresses(List<NodeHost> hosts, List<Segment> segments) {
         return hosts.stream().anyMatch(host -> host.getNode().equals(name));
     }
 
+    /** Returns true if the segment leads to members of an address family outside its prefix. */
+    public static boolean hasRouter(Segment segment, IpFamily family) {
+        boolean ipv4 = family == IpFamily.IPV4;
+        return !(ipv4 ? segment.getRouter() : segment.getRouter6()).isEmpty()
+                || (segment.getRouted() && !(ipv4 ? segment.getPrefix() : segment.getPrefix6()).isEmpty());
+    }
+
     /** Returns true if the member could have the address: it is in a segment, or the pool can use a router. */
     public boolean isReachable(IpAddress address, Member member, Site site) {
         boolean routes = site.getPoolsList().stream()
@@ -38,8 +45,7 @@ public record NodeAddresses(List<NodeHost> hosts, List<Segment> segments) {
         return allSegments(site)
                 .anyMatch(segment -> contains(segment, address)
                         || (routes
-                                && !(address.family() == IpFamily.IPV4 ? segment.getRouter() : segment.getRouter6())
-                                        .isEmpty()));
+                                && hasRouter(segment, address.family())));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -89,7 +90,7 @@ class ExemptionsTest {
         SimNode paused = cluster.followers().getFirst();
         SimNode other = cluster.followers().getLast();
         Member member = cluster.member(1);
-        IpAddress address = cluster.latest().model().nextHop(member);
+        IpAddress address = cluster.latest().model().nextHop(member, Map.of());
         world.arp.onUnanswered(other.id, address);
         world.arp.onUnanswered(leader.id, address);
         paused.freeze();

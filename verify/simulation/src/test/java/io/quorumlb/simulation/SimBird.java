@@ -35,7 +35,7 @@ final class SimBird {
 
     /** Applies an effect that changes the routes; ignores any other. */
     void perform(NodeEffect effect) {
-        if (effect instanceof NodeEffect.Announce(var vips)) {
+        if (effect instanceof NodeEffect.Announce(var vips, var _)) {
             routes = vips;
         } else if (effect instanceof NodeEffect.Withdraw) {
             routes = new TreeSet<>();

@@ -174,7 +174,7 @@ final class SimEffectPerformer {
             case NodeEffect.CorrectNeighbour _, NodeEffect.JoinGroups _ -> {
                 // The model's kernel knows everybody at once, and its network speaks IPv4.
             }
-            case NodeEffect.Announce(var vips) -> announce(!vips.isEmpty());
+            case NodeEffect.Announce(var vips, var _) -> announce(!vips.isEmpty());
             case NodeEffect.KeepAnnounced _, NodeEffect.RestoreAnnounced _ -> announce(node.announced());
             case NodeEffect.Withdraw _ -> announce(false);
             case NodeEffect.LogEvent _ -> {

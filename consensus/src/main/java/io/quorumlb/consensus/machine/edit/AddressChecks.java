@@ -68,6 +68,11 @@ public final class AddressChecks {
 
     private Optional<String> checkOwnedVip(IpAddress vip, Segment segment) {
         Segment.Network network = segment.network(vip.family()).orElseThrow();
+        if (segment.routed()) {
+            return Optional.of(
+                    "VIP %s is inside routed segment '%s' (%s), which has no link on which a node could own it: use a VIP outside that prefix, which BGP announces"
+                            .formatted(vip, segment.name(), network.prefix()));
+        }
         if (!before.supports(Feature.VIP_OWNERSHIP)) {
             return Optional.of(
                     "VIP %s is inside segment '%s' (%s), which needs feature level %d, but the cluster is at %d: upgrade all nodes first, or use a VIP outside every segment"
@@ -133,7 +138,7 @@ public final class AddressChecks {
         for (Map.Entry<IpAddress, Segment> owned : next.ownedVips().entrySet()) {
             IpAddress vip = owned.getKey();
             Segment segment = owned.getValue();
-            if (old.hasVip(vip) && !old.ownedVips().containsKey(vip)) {
+            if (old.hasVip(vip) && !old.ownedVips().containsKey(vip) && !segment.routed()) {
                 return toError(segment, rejectMoveFromBgp(vip, segment));
             }
             Optional<String> invalid = changed.contains(segment.id()) ? checkOwnedVip(vip, segment) : Optional.empty();

@@ -116,9 +116,8 @@ final class ForwardingChecks {
         // A member of a deleted segment is reported elsewhere.
         return next.segments()
                 .find(member.segmentId())
-                .flatMap(segment -> (segment.contains(address)
-                                ? checkOnLink(member, segment)
-                                : checkRouted(member, segment))
+                .flatMap(segment -> checkInRoutedSegment(member, segment)
+                        .or(() -> segment.contains(address) ? checkOnLink(member, segment) : checkRouted(member, segment))
                         .or(() -> checkSourceExists(member, segment)));
     }
 
@@ -132,9 +131,42 @@ final class ForwardingChecks {
                         .orSegment(segment, AddressChecks.fieldOf(segment, address))
                         .reject("address %s of member '%s' is also %s: each needs its own address"
                                 .formatted(address, path(member), AddressChecks.describeSource(segment, node))));
-        return source.or(() -> AddressChecks.nodeAt(transaction.before(), address)
+        return source.or(() -> checkNode(member));
+    }
+
+    private Optional<ValidationError> checkNode(Member member) {
+        return AddressChecks.nodeAt(transaction.before(), member.key().address())
                 .flatMap(node -> NodeMemberRule.violation(transaction.before(), pool, member, node))
-                .flatMap(message -> blame(member).reject(message)));
+                .flatMap(message -> blame(member).reject(message));
+    }
+
+    private Optional<ValidationError> checkInRoutedSegment(Member member, Segment segment) {
+        IpAddress address = member.key().address();
+        if (!segment.routed()) {
+            return Optional.empty();
+        }
+        String prefixField = "segment.prefix" + AddressChecks.suffix(address);
+        if (!sendsFromGateway()) {
+            return blame(member)
+                    .reject(
+                            "member '%s' is in routed segment '%s', but forwarding %s needs a link to the member: use forwarding source_nat, or tunnel if it must see the client's address"
+                                    .formatted(path(member), segment.name(), pool.forwarding().label()));
+        }
+        if (segment.contains(address)) {
+            return blame(member)
+                    .orSegment(segment, prefixField)
+                    .reject(
+                            "address %s of member '%s' is inside routed segment '%s' (%s), whose prefix is only for gateway and source addresses: choose a prefix that no host uses"
+                                    .formatted(address, path(member), segment.name(), segment.prefixes()));
+        }
+        if (!segment.hasRouter(address.family())) {
+            return blame(member)
+                    .orSegment(segment, prefixField)
+                    .reject(
+                            "member '%s' has the %s address %s, but routed segment '%s' has no prefix of that family: add one, with a gateway for each node"
+                                    .formatted(path(member), address.family().label(), address, segment.name()));
+        }
+        return checkNode(member);
     }
 
     private Optional<ValidationError> checkRouted(Member member, Segment segment) {
@@ -157,7 +189,7 @@ final class ForwardingChecks {
                             "%s, but with forwarding %s member '%s' must be on the segment's link: only source_nat and tunnel reach members behind a router"
                                     .formatted(outside, pool.forwarding().label(), path(member)));
         }
-        if (segment.router(address.family()).isEmpty()) {
+        if (!segment.hasRouter(address.family())) {
             String field = "router" + AddressChecks.suffix(address);
             return blame(member)
                     .orSegment(segment, "segment." + field)

@@ -40,7 +40,9 @@ final class SegmentEdits {
         }
         Segment present = found.get();
         Segment next = desired.withId(present.id()).withMeta(present.meta());
-        if (prefixes(present).equals(prefixes(desired))) {
+        if (present.routed() != desired.routed()) {
+            return Rejections.invalid("segment.routed", present.describeFixedKind());
+        } else if (prefixes(present).equals(prefixes(desired))) {
             transaction.put(next);
         } else if (present.isRenumberedBy(desired)) {
             return prefixChangeRejected(present, desired, "create another segment");

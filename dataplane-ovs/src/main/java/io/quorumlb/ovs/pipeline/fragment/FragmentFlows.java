@@ -129,7 +129,7 @@ public final class FragmentFlows {
                         reassemble(IngressPriority.SOURCE_FRAGMENT, match, ControllerLimit.SOURCE_FRAGMENTS);
                     }
                 });
-        if (!kernel) {
+        if (!kernel && !segment.routed()) {
             segment.relayed().forEach((source, owner) -> addRelay(port, source, owner));
         }
     }

@@ -145,7 +145,7 @@ public final class IngressFlows {
     private void addSegment(SwitchIntent intent, SegmentPort segment) {
         Port port = segment.port();
         addLocal(port);
-        for (IpAddress gateway : segment.gateways()) {
+        for (IpAddress gateway : segment.neighbourAddresses()) {
             ResponderFlows.addForAddress(port, gateway, ResponderFlows.NeighbourRole.ROUTER, intent, flows);
             dropOtherTraffic(port, gateway);
         }

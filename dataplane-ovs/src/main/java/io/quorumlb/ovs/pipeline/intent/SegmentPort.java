@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.pipeline.intent;
 
+import java.util.stream.Stream;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
  * @param router the MAC address of the segment's router, by address family; absent if there is none or it is
  *     unresolved
  * @param prefixes the segment's prefix, by address family
+ * @param routed true if the nodes share no link. BGP then announces their addresses, and tunnels lead to the peers
  */
 @RecordBuilder
 public record SegmentPort(
@@ -37,7 +39,8 @@ public record SegmentPort(
         SortedSet<IpAddress> yielded,
         SortedSet<MacAddress> peers,
         SortedMap<IpFamily, MacAddress> router,
-        SortedMap<IpFamily, InterfacePrefix> prefixes)
+        SortedMap<IpFamily, InterfacePrefix> prefixes,
+ boolean routed)
         implements SegmentPortBuilder.With {
     public SegmentPort {
         gateways = Collections.unmodifiableSortedSet(new TreeSet<>(gateways));
@@ -62,8 +65,17 @@ public record SegmentPort(
                 new TreeMap<>(),
                 new TreeSet<>(),
                 new TreeSet<>(),
-                new TreeMap<>(),
-                new TreeMap<>());
+                new TreeMap<>(), new TreeMap<>(), false);
+    }
+
+    /** Returns the addresses for which this node responds to ARP and ND. */
+    public SortedSet<IpAddress> neighbourAddresses() {
+        return routed ? Collections.emptySortedSet() : gateways;
+    }
+
+    /** Returns the addresses whose packets the network may bring here. Routers fail an address over without a commit. */
+    public Stream<IpAddress> attracted() {
+        return routed ? Stream.concat(sources.stream(), peerSources.stream()) : gateways.stream();
     }
 
     /** Returns true for the MAC address of this node or a peer. */
@@ -82,6 +94,6 @@ public record SegmentPort(
      * responds to them even while that address has failed over.
      */
     public boolean probedByEcho() {
-        return port.shared() || !vips.isEmpty();
+        return port.shared() || routed || !vips.isEmpty();
     }
 }

@@ -106,13 +106,23 @@ public final class SourceNatReplyFlows {
             segment.relayed().forEach((source, preferredOwner) -> {
                 Match packets = Headers.to(IngressFlows.toNode(port, source.family()), source);
                 EgressFlows.dropExpired(IngressPriority.RELAY_EXPIRED, packets, flows);
-                flows.add(
-                        IngressPriority.TO_SOURCE,
-                        packets,
-                        Cookie.of(Cookie.Kind.PEER, 0, 0),
-                        forward(port, Optional.of(preferredOwner)));
+                relay(intent, segment, preferredOwner)
+                        .ifPresent(relay ->
+                                flows.add(IngressPriority.TO_SOURCE, packets, Cookie.of(Cookie.Kind.PEER, 0, 0), relay));
             });
         }
+    }
+
+    /** Returns the instruction that forwards a packet to a peer; empty while the tunnel to it is missing. */
+    private static Optional<Instruction> relay(SwitchIntent intent, SegmentPort segment, MacAddress owner) {
+        if (!segment.routed()) {
+            return Optional.of(forward(segment.port(), Optional.of(owner)));
+        }
+        return intent.replication().stream()
+                .flatMap(replication -> replication.senders().stream())
+                .filter(peer -> peer.remote().equals(owner))
+                .findFirst()
+                .map(peer -> new ActionList(new Action.DecTtl()).then(peer.send()).apply());
     }
 
     private static void addSource(SwitchIntent intent, Port port, IpAddress source, FlowList flows) {
@@ -133,7 +143,7 @@ public final class SourceNatReplyFlows {
         addLookUps(intent, segment.port(), source, IngressPriority.TO_PEER_SOURCE, flows);
         var relay = new ActionList(Stage.LOOKED_UP.set(), call(PipelineTable.INGRESS));
         add(ClientReplyPriority.PEER_SOURCE, Headers.to(Headers.ip(source.family()), source), relay, flows);
-        if (segment.gateways().contains(source)) {
+        if (segment.attracted().anyMatch(source::equals)) {
             flows.add(
                     IngressPriority.PEER_HANDSHAKE,
                     Stage.NONE.of(toNode(TcpFlags.synAck(source.family()), segment.port(), source)),

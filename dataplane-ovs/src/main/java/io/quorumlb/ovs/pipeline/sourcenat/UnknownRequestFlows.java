@@ -118,10 +118,7 @@ final class UnknownRequestFlows {
                 .then(rewrites)
                 .then(new Action.SetField(Field.IP_TTL, RELAYED_TTL), new Action.SetField(Field.IN_PORT, 0));
         for (Replication.Peer peer : peers) {
-            actions = actions.then(
-                    new Action.SetField(Field.ETH_SRC, peer.local().value()),
-                    new Action.SetField(Field.ETH_DST, peer.remote().value()),
-                    new Action.Output(peer.port()));
+            actions = actions.then(peer.send());
         }
         return new ActionList(actions.cloned());
     }

@@ -110,11 +110,7 @@ public final class CopyFlows {
         actions.add(new Action.Encap(Action.Header.ETHERNET));
         // OpenFlow drops a plain output to the ingress port.
         actions.add(new Action.SetField(Field.IN_PORT, 0));
-        for (Replication.Peer peer : replication.receivers()) {
-            actions.add(new Action.SetField(Field.ETH_SRC, peer.local().value()));
-            actions.add(new Action.SetField(Field.ETH_DST, peer.remote().value()));
-            actions.add(new Action.Output(peer.port()));
-        }
+        replication.receivers().forEach(peer -> actions.addAll(peer.send()));
         flows.add(SendCopyPriority.NO_COPY, OPERATION.off(COPY_KIND).match(), ConnectionState.sharedCookie());
         send(SendCopyPriority.SYN, ConnectionState.is(CopyKind.SYN).match(), SYN_METER, actions, flows);
         send(SendCopyPriority.COPY, Match.of(), METER, actions, flows);

@@ -78,7 +78,6 @@ final class OverflowFlows {
                                 allowed -> allowed.length() <= network.length() && allowed.contains(network.address()));
     }
 
-    /** The source becomes a stand-in too, because the host's reverse path filter knows no other on this port. */
     private static void addOuter(
             SegmentPort segment,
             SwitchPort host,
@@ -92,13 +91,9 @@ final class OverflowFlows {
             case VXLAN -> fromSender.with(Field.IP_PROTO, Protocol.UDP.number()).with(Field.UDP_DST, Tunnel.VXLAN_PORT);
             case GRE -> fromSender.with(Field.IP_PROTO, IPPROTO_GRE);
         };
-        Instruction toHost = Instruction.ApplyActions.of(
-                Headers.setSource(standIn),
-                Headers.setDestination(HOST),
-                new Action.SetField(Field.ETH_DST, host.mac().value()),
-                new Action.Output(host.number()));
+        Instruction toHost = TunnelFlows.decapsulate(host, standIn);
         // The smallest network of a sender identifies it.
-        Stream.concat(segment.gateways().stream(), segment.sources().stream())
+        Stream.concat(segment.attracted(), segment.sources().stream())
                 .filter(gateway -> gateway.family() == IpFamily.IPV4)
                 .forEach(gateway -> flows.add(
                         IngressPriority.OVERFLOW.plus(network.length()),

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline.tunnel;
 
+import io.quorumlb.ovs.pipeline.intent.Port;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.ProbeNetwork;
@@ -94,6 +96,7 @@ public final class TunnelFlows {
         }
         TunnelProbeFlows.add(intent, tunnels, flows);
         OverflowFlows.addIngress(intent, tunnels, flows);
+        PeerTunnelFlows.add(intent, tunnels.host(), flows);
     }
 
     /** Returns the flow that encapsulates a member's packets, and the one that sends the outer packets. */
@@ -107,18 +110,34 @@ public final class TunnelFlows {
                                 ? List.<Action>of(new Action.SetField(Field.ETH_DST, Tunnel.MEMBER_MAC.value()))
                                 : List.of())
                 .then(new Action.Output(Objects.requireNonNull(tunnels.ports().get(tunnel.type()))));
-        var send = new ActionList(
-                Headers.setSource(endpoint.source()),
-                Headers.setDestination(endpoint.address()),
-                new Action.SetField(Field.ETH_SRC, endpoint.port().mac().value()),
-                new Action.SetField(Field.ETH_DST, endpoint.nextHop().value()),
-                new Action.Output(endpoint.port().number()));
         return List.of(
                 new Flow(entrance(member), COOKIE, List.of(encapsulate.apply())),
                 new Flow(
                         fromHost(tunnels.host(), standIn),
                         Cookie.of(Cookie.Kind.TUNNEL, 0, member),
-                        List.of(send.apply())));
+                        List.of(send(endpoint.port(), endpoint.source(), endpoint.address(), endpoint.nextHop()))));
+    }
+
+    /** Returns the instruction that gives an outer packet its real addresses, and sends it. */
+    static Instruction send(Port port, IpAddress source, IpAddress destination, MacAddress nextHop) {
+        return Instruction.ApplyActions.of(
+                Headers.setSource(source),
+                Headers.setDestination(destination),
+                new Action.SetField(Field.ETH_SRC, port.mac().value()),
+                new Action.SetField(Field.ETH_DST, nextHop.value()),
+                new Action.Output(port.number()));
+    }
+
+    /**
+     * Returns the instruction that passes an outer packet to the host's address, where the datapath decapsulates it. The
+     * source becomes a stand-in, because the host's reverse path filter knows no other on this port.
+     */
+    static Instruction decapsulate(SwitchPort host, IpAddress standIn) {
+        return Instruction.ApplyActions.of(
+                Headers.setSource(standIn),
+                Headers.setDestination(ProbeNetwork.host(IpFamily.IPV4).address()),
+                new Action.SetField(Field.ETH_DST, host.mac().value()),
+                new Action.Output(host.number()));
     }
 
     /** Returns the key of the flow that encapsulates a member's packets. */

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.sourcenat.context;
 
+import io.quorumlb.net.MacAddress;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
@@ -281,11 +282,19 @@ public final class NatScope {
                                 .from(copy.request().source(), copy.request().sourcePort()),
                         KNOWN | REPORTING | COPIED | fins | copy.member(),
                         copy.stamp(),
-                        copy.sender(),
+                        sender(copy),
                         port(copy.link()).number(),
                         true,
                         copy.isClosed() ? closedSeconds(copy.reply()) : copy.seconds()),
                 copy.reply());
+    }
+
+    /** In a routed segment, the copy names the router of another node. */
+    private MacAddress sender(NatCopy copy) {
+        SegmentPort segment = intent.segments().get(copy.link());
+        return segment != null && segment.routed()
+                ? intent.nextHop(copy.request().source().family()).orElse(copy.sender())
+                : copy.sender();
     }
 
     private String link(int port) {

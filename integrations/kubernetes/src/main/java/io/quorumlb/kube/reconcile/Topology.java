@@ -71,7 +71,7 @@ final class Topology {
             return;
         }
         AddressRange range = AddressRange.of(InterfacePrefix.parse(prefix));
-        networks.add(new Network(segment.getName(), range, !router.isEmpty()));
+        networks.add(new Network(segment.getName(), range, segment.getRouted() || !router.isEmpty()));
         reserved.add(range.first());
         reserved.add(range.last());
         if (!router.isEmpty()) {

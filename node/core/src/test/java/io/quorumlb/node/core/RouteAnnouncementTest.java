@@ -42,7 +42,7 @@ class RouteAnnouncementTest {
         cluster.run(Duration.ofSeconds(10));
         List<NodeEffect.Announce> confirmed = cluster.node(ClusterFixture.N1).wanted(NodeEffect.Announce.class);
         assertEquals(10, confirmed.size(), 1);
-        assertEquals("[10.99.0.10]", confirmed.getFirst().vips().toString());
+        assertEquals("[10.99.0.10]", confirmed.getFirst().addresses().toString());
         assertTrue(cluster.node(ClusterFixture.N1).state().ready());
     }
 

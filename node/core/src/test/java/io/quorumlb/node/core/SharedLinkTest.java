@@ -522,7 +522,7 @@ class SharedLinkTest {
         until(() ->
                 node.report().announces(ROUTED) && node.state().announcement().exportsRoutes());
         assertEquals(set(VIP, GATEWAY, ROUTED), redirected());
-        node.wanted(NodeEffect.Announce.class).forEach(announce -> assertEquals(set(ROUTED), announce.vips()));
+        node.wanted(NodeEffect.Announce.class).forEach(announce -> assertEquals(set(ROUTED), announce.addresses()));
     }
 
     @Test

@@ -15,7 +15,7 @@ final class DevAnnouncer implements Announcer {
     }
 
     @Override
-    public AnnounceResult announce(SortedSet<IpAddress> vips) {
+    public AnnounceResult announce(SortedSet<IpAddress> vips, SortedSet<IpAddress> backups) {
         announced = Set.copyOf(vips);
         return renew();
     }

@@ -179,7 +179,7 @@ final class BenchNode {
             case NodeEffect.ReadNetwork _ -> run(() -> new NodeEvent.NetworkRead(network.view()));
             case NodeEffect.ResolveNeighbours(var requests) ->
                 run(() -> new NodeEvent.NeighbourUpdates(network.resolve(requests)));
-            case NodeEffect.Announce(var vips) -> report(announcer.announce(vips));
+            case NodeEffect.Announce(var addresses, var backups) -> report(announcer.announce(addresses, backups));
             case NodeEffect.Withdraw _ -> report(announcer.withdraw());
             case NodeEffect.KeepAnnounced _, NodeEffect.RestoreAnnounced _ -> report(announcer.renew());
             default -> {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.announce;
 
+import java.util.Collections;
 import io.quorumlb.net.IpAddress;
 import java.util.SortedSet;
 
@@ -11,11 +12,17 @@ import java.util.SortedSet;
  */
 public interface Announcer {
     /**
-     * Announces exactly these VIPs and renews the route lease. The watchdog withdraws them when the lease expires.
+     * Announces exactly these addresses and renews the route lease. The watchdog demotes them when the lease expires.
      *
-     * @param vips the addresses, each announced as a host route; an empty set is the same as {@link #withdraw()}
+     * @param addresses each is announced as a host route; an empty set is the same as {@link #withdraw()}
+     * @param backups those that get a longer AS path than any other route, even a demoted one
      */
-    AnnounceResult announce(SortedSet<IpAddress> vips);
+    AnnounceResult announce(SortedSet<IpAddress> addresses, SortedSet<IpAddress> backups);
+
+    /** Announces addresses without backups. */
+    default AnnounceResult announce(SortedSet<IpAddress> addresses) {
+        return announce(addresses, Collections.emptySortedSet());
+    }
 
     /** Renews the lease of the current routes without changing them. */
     AnnounceResult renew();

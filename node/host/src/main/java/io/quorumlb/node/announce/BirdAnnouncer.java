@@ -50,7 +50,7 @@ public final class BirdAnnouncer implements Announcer {
     }
 
     @Override
-    public AnnounceResult announce(SortedSet<IpAddress> vips) {
+    public AnnounceResult announce(SortedSet<IpAddress> vips, SortedSet<IpAddress> backups) {
         if (vips.isEmpty()) {
             return withdraw();
         }
@@ -63,7 +63,7 @@ public final class BirdAnnouncer implements Announcer {
                             .formatted(unsupported.first()));
         }
         try (BirdSession bird = BirdSession.open(socket, TIMEOUT)) {
-            reconcile(bird, vips);
+            reconcile(bird, vips, backups);
         } catch (BirdException e) {
             return new AnnounceResult(false, e.getMessage());
         } catch (IOException e) {
@@ -121,7 +121,7 @@ public final class BirdAnnouncer implements Announcer {
         String problem = "";
         for (BirdRoutes protocol : protocols) {
             try {
-                protocol.writeRoutes(new TreeSet<>());
+                protocol.writeRoutes(BirdRoutes.Desired.NONE);
             } catch (IOException e) {
                 problem = unwritable(e);
             }
@@ -137,43 +137,43 @@ public final class BirdAnnouncer implements Announcer {
         }
     }
 
-    void reconcile(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException, IOException {
+    void reconcile(BirdSession bird, SortedSet<IpAddress> vips, SortedSet<IpAddress> backups) throws BirdException, IOException {
         boolean differs = false;
         for (BirdRoutes protocol : protocols) {
-            SortedSet<IpAddress> familyVips = protocol.ofFamily(vips);
-            if (!familyVips.isEmpty()) {
-                differs |= !protocol.holds(bird, familyVips);
+            BirdRoutes.Desired routes = protocol.desired(vips, backups);
+            if (!routes.isEmpty()) {
+                differs |= !protocol.holds(bird, routes);
             } else if (protocol.state(bird).isPresent()) {
                 protocol.disable(bird);
             }
         }
         if (differs) {
-            configure(bird, vips);
+            configure(bird, vips, backups);
         }
         for (BirdRoutes protocol : protocols) {
-            SortedSet<IpAddress> familyVips = protocol.ofFamily(vips);
+            BirdRoutes.Desired routes = protocol.desired(vips, backups);
             // Write the file even if nothing is announced: a later `configure` may enable a protocol that is down.
-            protocol.writeRoutes(familyVips);
-            if (!familyVips.isEmpty()) {
+            protocol.writeRoutes(routes);
+            if (!routes.isEmpty()) {
                 protocol.enable(bird);
             }
         }
     }
 
-    private void configure(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException, IOException {
+    private void configure(BirdSession bird, SortedSet<IpAddress> vips, SortedSet<IpAddress> backups) throws BirdException, IOException {
         try {
             for (BirdRoutes protocol : protocols) {
-                protocol.prepare(bird, protocol.ofFamily(vips));
+                protocol.prepare(bird, protocol.desired(vips, backups));
             }
             bird.require("configure");
         } finally {
             for (BirdRoutes protocol : protocols) {
-                protocol.writeRoutes(protocol.ofFamily(vips));
+                protocol.writeRoutes(protocol.desired(vips, backups));
             }
         }
         for (BirdRoutes protocol : protocols) {
-            SortedSet<IpAddress> familyVips = protocol.ofFamily(vips);
-            if (!familyVips.isEmpty() && !protocol.holds(bird, familyVips)) {
+            BirdRoutes.Desired routes = protocol.desired(vips, backups);
+            if (!routes.isEmpty() && !protocol.holds(bird, routes)) {
                 throw new BirdException("BIRD has not loaded the VIPs: its configuration must include %s in '%s'"
                         .formatted(protocol.include().path(), protocol.declaration()));
             }

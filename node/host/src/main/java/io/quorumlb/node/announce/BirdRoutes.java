@@ -32,6 +32,29 @@ record BirdRoutes(IpFamily family, AtomicTextFile include) {
     /** An included line that overrides the {@code disabled yes} above the include. */
     private static final String ENABLED_LINE = "disabled no;\n";
 
+    /** The kind of a backup route. No packet follows these routes, and BIRD lists the kind but not the AS path. */
+    private static final String BACKUP = "unreachable";
+
+    /** Longer than the demoted route of another node, five routers away. */
+    private static final String BACKUP_PATH = " bgp_path.prepend(NODE_AS);".repeat(8);
+
+    /**
+     * The routes of one address family.
+     *
+     * @param backups those of them with the long AS path
+     */
+    record Desired(SortedSet<IpAddress> addresses, SortedSet<IpAddress> backups) {
+        static final Desired NONE = new Desired(new TreeSet<>(), new TreeSet<>());
+
+        boolean isEmpty() {
+            return addresses.isEmpty();
+        }
+    }
+
+    Desired desired(SortedSet<IpAddress> addresses, SortedSet<IpAddress> backups) {
+        return new Desired(ofFamily(addresses), ofFamily(backups));
+    }
+
     String protocol() {
         return switch (family) {
             case IPV4 -> "vips";
@@ -56,9 +79,11 @@ record BirdRoutes(IpFamily family, AtomicTextFile include) {
     }
 
     /** Returns true if BIRD holds exactly these routes, announced or not. */
-    boolean holds(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException {
+    boolean holds(BirdSession bird, Desired routes) throws BirdException {
         var _ = requireState(bird);
-        return routes(bird, protocol()).equals(vips);
+        List<String> rows = bird.require("show static " + protocol()).texts(STATIC_ROW);
+        return addresses(rows).equals(routes.addresses())
+                && addresses(rows.stream().filter(row -> row.contains(BACKUP)).toList()).equals(routes.backups());
     }
 
     /** Returns the VIPs in the configuration of a static protocol. */
@@ -87,14 +112,14 @@ record BirdRoutes(IpFamily family, AtomicTextFile include) {
      * Writes the routes for the next {@code configure}. To keep a running protocol up, an extra line overrides its
      * {@code disabled yes}. {@link #writeRoutes} removes that line, so that a restarted BIRD waits for the controller.
      */
-    void prepare(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException, IOException {
+    void prepare(BirdSession bird, Desired routes) throws BirdException, IOException {
         boolean up = state(bird).filter(state -> !state.equals(DOWN)).isPresent();
-        include.write(up ? ENABLED_LINE + text(vips) : text(vips));
+        include.write(up ? ENABLED_LINE + text(routes) : text(routes));
     }
 
     /** Writes the routes without the override line. */
-    void writeRoutes(SortedSet<IpAddress> vips) throws IOException {
-        include.ensure(text(vips));
+    void writeRoutes(Desired routes) throws IOException {
+        include.ensure(text(routes));
     }
 
     void enable(BirdSession bird) throws BirdException {
@@ -174,9 +199,11 @@ record BirdRoutes(IpFamily family, AtomicTextFile include) {
         return "protocol static " + protocol();
     }
 
-    private String text(SortedSet<IpAddress> vips) {
-        return vips.stream()
-                .map(vip -> "route " + prefix(vip) + " blackhole;\n")
+    private String text(Desired routes) {
+        return routes.addresses().stream()
+                .map(address -> routes.backups().contains(address)
+                        ? "route %s %s {%s };\n".formatted(prefix(address), BACKUP, BACKUP_PATH)
+                        : "route %s blackhole;\n".formatted(prefix(address)))
                 .collect(Collectors.joining());
     }
 

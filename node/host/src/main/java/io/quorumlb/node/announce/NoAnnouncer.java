@@ -8,7 +8,7 @@ public final class NoAnnouncer implements Announcer {
     private static final AnnounceResult NO_ROUTES = new AnnounceResult(false, "");
 
     @Override
-    public AnnounceResult announce(SortedSet<IpAddress> vips) {
+    public AnnounceResult announce(SortedSet<IpAddress> vips, SortedSet<IpAddress> backups) {
         return vips.isEmpty() ? NO_ROUTES : new AnnounceResult(false, "node.yaml has no 'announce' section");
     }
 

@@ -63,7 +63,7 @@ class BirdAnnouncerTest {
             var announcer = bird.announcer();
             announcer.announce(vips("10.99.0.10"));
             try (var session = BirdSession.open(bird.socket, Await.HANG)) {
-                announcer.reconcile(session, vips("10.99.0.10"));
+                announcer.reconcile(session, vips("10.99.0.10"), vips());
                 assertEquals(2, session.commands(), "show protocols, show static");
             }
         }

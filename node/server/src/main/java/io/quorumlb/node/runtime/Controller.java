@@ -190,7 +190,7 @@ public final class Controller {
         var tracing = new PacketTracing(watch, tracer);
         Function<TracedPacket, NodeTrace> trace = packet -> {
             var tuple = TraceCodec.fromWire(packet);
-            return TraceCodec.toWire(tracing.trace(tuple), tuple, state().cluster());
+            return TraceCodec.toWire(tracing.trace(tuple), tuple, state());
         };
         return new Endpoints(
                 new ControlEndpoint(

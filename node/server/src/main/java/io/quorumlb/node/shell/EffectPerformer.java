@@ -294,8 +294,8 @@ public final class EffectPerformer implements Consumer<NodeEffect>, AutoCloseabl
                     ports.redirects().accept(redirect);
                     readNetwork(effect);
                 });
-            case NodeEffect.Announce(SortedSet<IpAddress> vips) ->
-                announce(effect, () -> ports.announcer().announce(vips));
+            case NodeEffect.Announce(var addresses, var backups) ->
+                announce(effect, () -> ports.announcer().announce(addresses, backups));
             case NodeEffect.KeepAnnounced _ ->
                 announce(effect, () -> ports.announcer().renew());
             case NodeEffect.RestoreAnnounced _ ->

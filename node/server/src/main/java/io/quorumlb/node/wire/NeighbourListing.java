@@ -31,7 +31,7 @@ public final class NeighbourListing {
     /** Returns this node's neighbours. */
     public static ListNeighboursResponse of(NodeState state, MonotonicTime now) {
         SortedMap<IpAddress, List<String>> members =
-                membersByAddress(state.cluster().model());
+                membersByAddress(state);
         var response = ListNeighboursResponse.newBuilder()
                 .setAnsweredBy(state.settings().self().value());
         state.neighbours(now)
@@ -40,11 +40,12 @@ public final class NeighbourListing {
         return response.build();
     }
 
-    private static SortedMap<IpAddress, List<String>> membersByAddress(Model model) {
+    private static SortedMap<IpAddress, List<String>> membersByAddress(NodeState state) {
+Model model = state.cluster().model();
         SortedMap<IpAddress, List<String>> members = new TreeMap<>();
         for (Member member : model.members().values()) {
             if (!member.retired() && !model.isPortPool(member.poolId())) {
-                members.computeIfAbsent(model.nextHop(member), _ -> new ArrayList<>())
+                members.computeIfAbsent(model.nextHop(member, state.settings().nextHops()), _ -> new ArrayList<>())
                         .add(name(model, member));
             }
         }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.wire;
 
+import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Listener;
@@ -65,9 +66,10 @@ public final class TraceCodec {
     }
 
     /** Encodes a node's trace of a packet, adding the object names and the owner of the packet's VIP. */
-    public static io.quorumlb.proto.v1.NodeTrace toWire(NodeTrace trace, Tuple packet, ClusterState cluster) {
+    public static io.quorumlb.proto.v1.NodeTrace toWire(NodeTrace trace, Tuple packet, NodeState state) {
+ClusterState cluster = state.cluster();
         VipOwner owner = cluster.vipOwners().get(packet.destination());
-        return toWire(trace, cluster.model()).toBuilder()
+        return toWire(trace, state).toBuilder()
                 .setVipOwner(owner == null ? "" : owner.node().value())
                 .setSourceFilter(trace.traced()
                         .or(trace::predicted)
@@ -80,7 +82,8 @@ public final class TraceCodec {
     }
 
     /** Encodes a node's trace, adding the object names from the model. */
-    public static io.quorumlb.proto.v1.NodeTrace toWire(NodeTrace trace, Model model) {
+    public static io.quorumlb.proto.v1.NodeTrace toWire(NodeTrace trace, NodeState state) {
+Model model = state.cluster().model();
         var message = io.quorumlb.proto.v1.NodeTrace.newBuilder()
                 .setNode(trace.node().value())
                 .setGeneration(trace.generation())
@@ -88,7 +91,7 @@ public final class TraceCodec {
         trace.predicted().ifPresent(path -> message.setPredicted(toWire(path)));
         trace.traced().ifPresent(path -> message.setFound(toWire(path)));
         trace.traced().or(trace::predicted).ifPresent(path -> {
-            addNames(path, model, message);
+            addNames(path, state, message);
             if (message.getForwarding() == Forwarding.FORWARDING_TUNNEL) {
                 model.pool(message.getPool()).ifPresent(pool -> message.setTunnel(TunnelCodec.toWire(pool.tunnel())));
             }
@@ -132,7 +135,8 @@ public final class TraceCodec {
                 .forEach(source -> message.addSourceAddresses(source.toString()));
     }
 
-    private static void addNames(PacketPath path, Model model, io.quorumlb.proto.v1.NodeTrace.Builder message) {
+    private static void addNames(PacketPath path, NodeState state, io.quorumlb.proto.v1.NodeTrace.Builder message) {
+Model model = state.cluster().model();
         path.listener()
                 .ifPresent(id -> model.listeners()
                         .find(id)
@@ -150,8 +154,9 @@ public final class TraceCodec {
                             .flatMap(_ -> FollowedPool.source(model, member.poolId()))
                             .flatMap(Pool::dns)
                             .ifPresent(source -> message.setDnsName(source.name()));
-                    if (!model.nextHop(member).equals(member.key().address())) {
-                        message.setRouter(model.nextHop(member).toString());
+                    IpAddress nextHop = model.nextHop(member, state.settings().nextHops());
+if (!nextHop.equals(member.key().address())) {
+message.setRouter(nextHop.toString());
                     }
                     model.segments().find(member.segmentId()).ifPresent(segment -> message.setSegment(segment.name()));
                 }));

@@ -294,7 +294,7 @@ final class StandaloneNode implements AutoCloseable {
     private NodeTrace traced(TracedPacket packet) {
         return TraceCodec.toWire(
                 tracing.trace(TraceCodec.fromWire(packet)),
-                watch.current().cluster().model());
+                watch.current());
     }
 
     private void run() {

@@ -145,7 +145,7 @@ final class SingleNodeLoop implements AutoCloseable {
 
     private static final class NoRoutes implements Announcer {
         @Override
-        public AnnounceResult announce(SortedSet<IpAddress> vips) {
+        public AnnounceResult announce(SortedSet<IpAddress> vips, SortedSet<IpAddress> backups) {
             return new AnnounceResult(true, "");
         }
 

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Test;
 
 class EffectPerformerTest {
     private static final NodeEffect.Announce ANNOUNCE =
-            new NodeEffect.Announce(new TreeSet<>(List.of(IpAddress.parse("10.99.0.10"))));
+            new NodeEffect.Announce(new TreeSet<>(List.of(IpAddress.parse("10.99.0.10"))), new TreeSet<>());
     private static final NodeEffect.Withdraw WITHDRAW = new NodeEffect.Withdraw("test");
 
     private final BlockingQueue<NodeEvent> answers = new LinkedBlockingQueue<>();
@@ -283,7 +283,7 @@ class EffectPerformerTest {
         final Semaphore mayEnd = new Semaphore(0);
 
         @Override
-        public AnnounceResult announce(SortedSet<IpAddress> vips) {
+        public AnnounceResult announce(SortedSet<IpAddress> vips, SortedSet<IpAddress> backups) {
             return ended(true);
         }
 
@@ -311,7 +311,7 @@ class EffectPerformerTest {
 
     private static final class BrokenAnnouncer implements Announcer {
         @Override
-        public AnnounceResult announce(SortedSet<IpAddress> vips) {
+        public AnnounceResult announce(SortedSet<IpAddress> vips, SortedSet<IpAddress> backups) {
             throw new IllegalStateException("broken");
         }
 

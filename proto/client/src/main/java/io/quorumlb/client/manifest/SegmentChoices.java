@@ -1,5 +1,6 @@
 package io.quorumlb.client.manifest;
 
+import io.quorumlb.service.NodeAddresses;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.SegmentChoice;
@@ -25,8 +26,7 @@ final class SegmentChoices {
                         .map(InterfacePrefix::parse)
                         .toList(),
                 Stream.of(IpFamily.values())
-                        .filter(family ->
-                                !(family == IpFamily.IPV4 ? segment.getRouter() : segment.getRouter6()).isEmpty())
+                        .filter(family -> NodeAddresses.hasRouter(segment, family))
                         .toList());
     }
 }

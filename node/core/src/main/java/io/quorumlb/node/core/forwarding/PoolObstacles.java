@@ -1,5 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
+import java.util.stream.Stream;
+import io.quorumlb.net.TunnelType;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
@@ -37,6 +39,12 @@ public final class PoolObstacles {
                 continue;
             }
             for (Segment.Network network : segment.networks()) {
+                if (segment.routed()) {
+                    // Without the tunnel, its connections would not survive a change of the routes.
+                    TunnelIntents.obstacle(state, TunnelType.VXLAN)
+                            .ifPresent(reason -> Stream.of(Forwarding.SOURCE_NAT, Forwarding.TUNNEL)
+                                    .forEach(mode -> add(obstacles, poolsIn(model, segment, network, mode), reason)));
+                }
                 if (!network.gateways().containsKey(settings.self())) {
                     add(
                             obstacles,

@@ -58,10 +58,9 @@ public sealed interface ProbeSource {
                     .formatted(attachment.port(), attachment.interfaceName(), segment.name()));
         }
         Optional<IpAddress> address =
-                port.get().addresses().stream().filter(prefix.get()::contains).findFirst();
+                port.get().addresses().stream().filter(own -> segment.routed() ? own.family() == family && own.routable() : prefix.get().contains(own)).findFirst();
         if (address.isEmpty()) {
-            return new Unattached("interface %s of segment %s has no address in %s"
-                    .formatted(attachment.interfaceName(), segment.name(), prefix.get()));
+            return new Unattached("interface %s of segment %s has no %s".formatted(attachment.interfaceName(), segment.name(), segment.routed() ? family.label() + " address" : "address in " + prefix.get()));
         }
         return isVerified(step.datapath(), segment, port.get()) || forwardsLocalTraffic(snapshot.get(), port.get())
                 ? new Found(address.get())

@@ -1,5 +1,13 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.model.ClusterNode;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.ProbeNetwork;
+import io.quorumlb.net.TunnelType;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
+import io.quorumlb.ovs.flow.SwitchPort;
+import io.quorumlb.ovs.connection.PeerTunnel;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -37,7 +45,7 @@ public final class ReplicationPaths {
      * listeners need one, and exchanges no copies.
      */
     static Optional<Replication> desired(
-            ReconcileInputs inputs, SortedMap<String, SegmentPort> ports, List<ServedListener> listeners) {
+            ReconcileInputs inputs, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> ports, List<ServedListener> listeners) {
         ClusterState cluster = inputs.cluster();
         if (cluster.connectionTag().isEmpty()) {
             return Optional.of(LOCAL_ONLY).filter(_ -> mayNeedTable(listeners));
@@ -47,7 +55,7 @@ public final class ReplicationPaths {
         List<Replication.Peer> senders = new ArrayList<>();
         for (NodeId node : cluster.nodeLinks().keySet()) {
             if (!node.equals(inputs.settings().self())) {
-                List<Replication.Peer> paths = paths(cluster, node, segments, ports);
+                List<Replication.Peer> paths = paths(inputs, snapshot, node, segments, ports);
                 senders.addAll(paths);
                 if (!inputs.deadReceivers().contains(node)) {
                     paths.stream().findFirst().ifPresent(receivers::add);
@@ -107,17 +115,42 @@ public final class ReplicationPaths {
     }
 
     private static List<Replication.Peer> paths(
-            ClusterState cluster, NodeId node, List<Segment> segments, SortedMap<String, SegmentPort> ports) {
+            ReconcileInputs inputs, SwitchSnapshot snapshot, NodeId node, List<Segment> segments, SortedMap<String, SegmentPort> ports) {
         List<Replication.Peer> paths = new ArrayList<>();
         for (Segment segment : segments) {
             SegmentPort attached = ports.get(segment.name());
-            if (attached != null) {
+            Optional<PeerTunnel> tunnel = segment.routed() ? tunnel(inputs, snapshot, node) : Optional.empty();
+            if (attached != null && segment.routed() == tunnel.isPresent()) {
                 Port port = attached.port();
-                cluster.ownership()
+                inputs.cluster().ownership()
                         .mac(node, segment.name())
-                        .ifPresent(remote -> paths.add(new Replication.Peer(port.number(), port.mac(), remote)));
+                        .ifPresent(remote -> paths.add(new Replication.Peer(port.number(), port.mac(), remote, tunnel)));
             }
         }
         return paths;
+    }
+
+    /** Returns the tunnel to a node; empty while the switch lacks a port for it, or if either node has no IPv4 address. */
+    private static Optional<PeerTunnel> tunnel(ReconcileInputs inputs, SwitchSnapshot snapshot, NodeId node) {
+        SortedMap<NodeId, ClusterNode> nodes = inputs.cluster().nodes().members();
+        SwitchPort port = snapshot.ports().get(TunnelType.VXLAN.port());
+        ClusterNode local = nodes.get(inputs.settings().self());
+        ClusterNode remote = nodes.get(node);
+        if (port == null
+                || !snapshot.ports().containsKey(ProbeNetwork.INTERFACE)
+                || local == null
+                || remote == null
+                || local.address().family() != IpFamily.IPV4
+                || remote.address().family() != IpFamily.IPV4) {
+            return Optional.empty();
+        }
+        IpAddress standIn = ProbeNetwork.Block.PEERS.standIn(IpFamily.IPV4, nodes.headMap(node).size());
+        return Optional.of(new PeerTunnel(
+                port.number(),
+                PeerTunnel.keyOf(inputs.cluster().connectionTag().orElseThrow()),
+                local.address(),
+                remote.address(),
+                standIn,
+                inputs.settings().datapath() == DatapathType.SYSTEM ? remote.address() : standIn));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.node.core.forwarding.state.SegmentRoutes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.Model;
@@ -75,7 +76,7 @@ public final class RouteAnnouncement {
     /** Takes BIRD's exports from the latest network poll and compares them with the committed configuration. */
     private static void observe(StepContext step) {
         RouteState before = step.announcement();
-        Optional<RouteExports> exports = step.network().view().flatMap(NetworkView::routes);
+        Optional<RouteExports> exports = step.network().view().flatMap(NetworkView::routes).map(seen -> seen.without(SegmentRouting.sources(step.log().cluster())));
         RouteReport report = RouteGaps.report(
                 step.settings(),
                 step.log().cluster(),
@@ -117,15 +118,18 @@ public final class RouteAnnouncement {
     }
 
     public static void tick(StepContext step) {
-        SortedSet<IpAddress> before = step.announcement().vips();
+        RouteState before = step.announcement();
         decide(step);
         if (!step.settings().bgp()) {
             return;
         }
-        if (step.announcement().desired() != Desired.WITHDRAW
+        boolean announces = step.announcement().desired() == Desired.ANNOUNCE
+                || !step.announcement().segment().sources().isEmpty();
+        if ((announces || step.announcement().desired() == Desired.UNDECIDED)
                 && step.now.reached(step.announcement().nextRenewal())
                 && RoutePreference.yields(step)
-                && before.equals(step.announcement().vips())) {
+                && before.vips().equals(step.announcement().vips())
+&& before.segment().equals(step.announcement().segment())) {
             return;
         }
         // The watchdog acts if the route lease is not renewed. A node that has just resumed from a pause, or is
@@ -145,16 +149,14 @@ public final class RouteAnnouncement {
                 step.emit(new NodeEffect.KeepAnnounced());
             }
         }
-        boolean silent = step.announcement().desired() == Desired.UNDECIDED
-                || (step.announcement().desired() == Desired.ANNOUNCE && !verified);
+        boolean silent = announces ? !verified : step.announcement().desired() == Desired.UNDECIDED;
         if (silent || !step.now.reached(step.announcement().nextRenewal())) {
             return;
         }
         step.setAnnouncement(
                 step.announcement().renewed(step.now.plus(PERIOD)).withExtendAt(Optional.of(step.now.plus(EXTENSION))));
         step.emit(
-                step.announcement().desired() == Desired.ANNOUNCE
-                        ? new NodeEffect.Announce(step.announcement().vips())
+                announces ? new NodeEffect.Announce(step.announcement().addresses(), step.announcement().backups())
                         : new NodeEffect.Withdraw(step.announcement().reason()));
     }
 
@@ -185,6 +187,15 @@ public final class RouteAnnouncement {
 
     private static void decide(StepContext step) {
 
+        SegmentRoutes segment = step.announcement().segment();
+        if (SegmentRouting.isDemoted(step) != segment.demoted()) {
+            setSegmentRoutes(step, new SegmentRoutes(segment.sources(), segment.backups(), !segment.demoted()));
+            step.logEvent(
+                    segment.demoted() ? Severity.INFO : Severity.WARNING,
+                    "routes-demoted",
+                    "the VIPs are %s routes",
+                    segment.demoted() ? "normal" : "backup");
+        }
         List<Object> all = new ArrayList<>(RoutePreference.inputs(step));
         Collections.addAll(
                 all,
@@ -213,6 +224,7 @@ public final class RouteAnnouncement {
         Optional<String> withdrawReason = withdrawReason(step);
         if (withdrawReason.isPresent()) {
             setOwned(step, stillAnswered(step));
+            setSegmentRoutes(step, step.announcement().segment().withoutSources());
             setDesired(step, Desired.WITHDRAW, new TreeSet<>(), withdrawReason.get());
             return;
         }
@@ -221,6 +233,7 @@ public final class RouteAnnouncement {
         }
         boolean filling = isFilling(step);
         if (filling) {
+            setSegmentRoutes(step, step.announcement().segment().withoutSources());
             setDesired(step, Desired.WITHDRAW, new TreeSet<>(), "filling its connection table");
         }
         step.datapath().verified().ifPresent(verified -> {
@@ -270,10 +283,13 @@ public final class RouteAnnouncement {
                                 .maintenance(step.settings().self())
                                 .map(Maintenance::describe)
                                 .orElse("every VIP is inside a segment"));
-            } else if (step.announcement().desired() != Desired.UNDECIDED) {
+            } else if (step.announcement().desired() != Desired.UNDECIDED || needsSourceRoutes(step)) {
                 // After a start, the previous process's routes stay while a pool is still waiting, for example for a
                 // MAC address.
                 setDesired(step, Desired.WITHDRAW, vips, "no listener's pool could be installed");
+            }
+            if (step.announcement().desired() != Desired.UNDECIDED) {
+                setSegmentRoutes(step, SegmentRouting.desired(step, verified));
             }
         });
     }
@@ -326,6 +342,18 @@ public final class RouteAnnouncement {
                         .flatMap(SwitchIntent::replication)
                         .filter(Replication::filling)
                         .isPresent();
+    }
+
+    /** A tunnel pool waits for the replies to its probes, which need the routes of the source addresses. */
+    private static boolean needsSourceRoutes(StepContext step) {
+        return step.log().cluster().model().routedSegment().isPresent()
+                && step.announcement().exports().filter(RouteExports::announced).isEmpty();
+    }
+
+    private static void setSegmentRoutes(StepContext step, SegmentRoutes routes) {
+        if (!routes.equals(step.announcement().segment())) {
+            step.setAnnouncement(step.announcement().with().segment(routes).nextRenewal(step.now).build());
+        }
     }
 
     private static void setOwned(StepContext step, SortedSet<IpAddress> owned) {

@@ -118,7 +118,7 @@ public final class ServedPools {
                 .or(() -> model.segmentOf(member.key().address()))
                 .or(() -> model.segments().values().stream()
                         .filter(segment ->
-                                segment.router(member.key().address().family()).isPresent())
+                                segment.hasRouter(member.key().address().family()))
                         .findFirst());
     }
 }

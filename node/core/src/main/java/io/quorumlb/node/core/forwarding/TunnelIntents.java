@@ -90,6 +90,7 @@ public final class TunnelIntents {
 
     private static SortedSet<TunnelType> requiredTypes(Model model) {
         SortedSet<TunnelType> types = new TreeSet<>();
+        model.routedSegment().ifPresent(_ -> types.add(TunnelType.VXLAN));
         for (Pool pool : model.pools().values()) {
             if (pool.forwarding() == Forwarding.TUNNEL) {
                 types.add(pool.tunnel().type());

@@ -197,7 +197,7 @@ public final class GatewayArp {
             takeoverEndedAt(step).ifPresent(restarts::add);
             Port own = port.get().port();
             cluster.addressesOf(gateway).stream()
-                    .filter(port.get().gateways()::contains)
+                    .filter(port.get().neighbourAddresses()::contains)
                     .forEach(address -> schedule.add(address, own, sequence(address, 0, own, restarts), true));
         }
     }

@@ -186,7 +186,7 @@ public final class VipClaims {
             IpAddress address = cluster.addressesOf(gateway).first();
             ClusterNode home = cluster.nodes().members().get(gateway.home());
             if (!owner.equals(step.settings().self())
-                    || !segment.gateways().contains(address)
+                    || !segment.neighbourAddresses().contains(address)
                     || (home != null && !home.isAwaited())
                     || ArpBudget.URGENT.room(step, address.family()) == 0) {
                 return;

@@ -32,6 +32,10 @@ public final class AttachmentCheck {
             Attachment attachment = settings.segments().get(segment.name());
             if (attachment != null) {
                 check("segment " + segment.name(), attachment, view, snapshot, missing);
+                if (segment.routed() && !attachment.equals(settings.uplink())) {
+                    missing.add("segment %s is routed, but is not the uplink: set uplink.link in node.yaml"
+                            .formatted(segment.name()));
+                }
             }
         }
         return missing;
@@ -68,7 +72,7 @@ public final class AttachmentCheck {
                     .formatted(settings.uplink().interfaceName(), family.label()));
         }
         for (Segment segment : model.segments().values()) {
-            Optional<IpPrefix> network = segment.network(family).map(Segment.Network::prefix);
+            Optional<IpPrefix> network = segment.network(family).filter(_ -> !segment.routed()).map(Segment.Network::prefix);
             Optional<Attachment> attachment =
                     Optional.ofNullable(settings.segments().get(segment.name()));
             Optional<String> lacking = attachment

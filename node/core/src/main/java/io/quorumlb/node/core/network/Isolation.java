@@ -42,7 +42,7 @@ public final class Isolation {
     public static Isolation of(StepContext step, Member member) {
         Model model = step.log().cluster().model();
         Optional<String> segment = model.segments().find(member.segmentId()).map(Segment::name);
-        Optional<IpAddress> router = segment.map(_ -> model.nextHop(member))
+        Optional<IpAddress> router = segment.map(_ -> model.nextHop(member, step.settings().nextHops()))
                 .filter(hop -> !hop.equals(member.key().address()));
         return new Isolation(
                 step,

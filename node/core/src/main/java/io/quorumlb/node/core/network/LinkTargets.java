@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network;
 
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
@@ -35,11 +36,12 @@ public final class LinkTargets {
             Attachment link = settings.segments().get(segment.name());
             if (link != null && isUsed(model, segment)) {
                 Optional<String> name = Optional.of(segment.name());
-                targets.add(new LinkTarget(link, name, Optional.empty()));
-                segment.networks().stream()
-                        .flatMap(network -> network.router().stream())
-                        .filter(router ->
-                                members(model, segment).map(model::nextHop).anyMatch(router::equals))
+                if (!segment.routed()) {
+                    targets.add(new LinkTarget(link, name, Optional.empty()));
+                }
+                Stream.of(IpFamily.values())
+                        .flatMap(family -> segment.router(family, settings.nextHops()).stream())
+                        .filter(router -> members(model, segment).map(member -> model.nextHop(member, settings.nextHops())).anyMatch(router::equals))
                         .forEach(router -> targets.add(new LinkTarget(link, name, Optional.of(router))));
             }
         }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network;
 
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
@@ -102,7 +103,7 @@ public final class NeighbourResolution {
     }
 
     private static LocalLinks links(StepContext step) {
-        return LocalLinks.of(step.settings().segments(), step.network().view());
+        return LocalLinks.of(step.settings().segments(), step.settings().nextHops(), step.network().view());
     }
 
     /** Returns the current MAC addresses of the members. */
@@ -239,7 +240,7 @@ public final class NeighbourResolution {
     private static Optional<NeighbourKey> key(Model model, LocalLinks links, Member member) {
         return model.segments()
                 .find(member.segmentId())
-                .flatMap(segment -> links.key(segment.name(), model.nextHop(member)))
+                .flatMap(segment -> links.key(segment.name(), model.nextHop(member, links.nextHops())))
                 .filter(key -> !links.hostMacs().containsKey(key));
     }
 
@@ -297,6 +298,12 @@ public final class NeighbourResolution {
                         step.setNeighbours(step.neighbours().with(one));
                     }
                 });
+    }
+
+    /** Returns the MAC address of the uplink's router; empty if there is none, or it is unresolved. */
+    public static Optional<MacAddress> nextHopMac(StepContext step, IpFamily family) {
+        return Optional.ofNullable(step.settings().nextHops().get(family))
+                .flatMap(router -> new NeighbourMacs(step.neighbours()).mac(step.settings().uplink().interfaceName(), router));
     }
 
     /** Returns the request for an address; empty while the node has no address of that family on the interface. */

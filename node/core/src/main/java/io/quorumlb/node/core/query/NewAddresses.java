@@ -87,6 +87,7 @@ public final class NewAddresses {
     private void addSources() {
         for (Segment segment : changed(before.segments(), after.segments())) {
             SortedSet<IpAddress> added = segment.allSources();
+            added.removeIf(_ -> segment.routed());
             before.segment(segment.name()).ifPresent(old -> added.removeAll(old.allSources()));
             for (IpAddress address : added) {
                 boolean gateway = segment.nodeWith(address)

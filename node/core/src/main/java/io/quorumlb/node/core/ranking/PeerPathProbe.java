@@ -295,25 +295,30 @@ public final class PeerPathProbe {
                 .nodeLinks()
                 .getOrDefault(node, new TreeMap<>())
                 .forEach((name, link) -> model.segment(name)
-                        .filter(segment -> link.shared() || model.ownedVips().containsValue(segment))
+                        .filter(segment -> link.shared() || segment.routed() || model.ownedVips().containsValue(segment))
                         .flatMap(segment -> echoProbe(step, node, segment, link.mac()))
                         .ifPresent(probes::add));
         return probes;
     }
 
+    /** In a routed segment, a node that gets the request in place of its target relays it. */
     private static Optional<NodeEffect.ProbePeerPath> echoProbe(
             StepContext step, NodeId node, Segment segment, MacAddress mac) {
-        return Optional.ofNullable(step.settings().segments().get(segment.name()))
-                .flatMap(attachment -> segment.gateways(node).stream()
-                        .map(gateway -> new NeighbourKey(attachment.interfaceName(), gateway))
-                        .flatMap(key -> NeighbourResolution.request(step, key).stream())
-                        .findFirst())
-                .map(route -> new NodeEffect.ProbePeerPath(
-                        node,
-                        route.source(),
-                        route.target(),
-                        Optional.of(new NodeEffect.ProbePeerPath.Echo(route.interfaceName(), route.mac(), mac)),
-                        Duration.ZERO));
+        Attachment link = step.settings().segments().get(segment.name());
+        if (link == null) {
+            return Optional.empty();
+        }
+        String name = link.interfaceName();
+        return segment.gateways(node).stream()
+                .flatMap(gateway -> NeighbourResolution.request(step, new NeighbourKey(name, gateway)).stream())
+                .findFirst()
+                .flatMap(route -> (segment.routed() ? NeighbourResolution.nextHopMac(step, route.target().family()) : Optional.of(mac))
+                        .map(hop -> new NodeEffect.ProbePeerPath(
+                                node,
+                                route.source(),
+                                route.target(),
+                                Optional.of(new NodeEffect.ProbePeerPath.Echo(name, route.mac(), hop)),
+                                Duration.ZERO)));
     }
 
     private static List<NodeEffect.ProbePeerPath> tcpProbes(StepContext step, NodeId node, PeerPathState pathState) {

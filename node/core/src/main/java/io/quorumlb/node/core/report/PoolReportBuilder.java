@@ -167,15 +167,16 @@ public final class PoolReportBuilder {
                 ? ""
                 : "no MAC address for %s"
                         .formatted(missing.stream()
-                                .map(member -> unresolved(state.cluster().model(), member))
+                                .map(member -> unresolved(state, member))
                                 .distinct()
                                 .toList());
     }
 
     /** Names the address that does not resolve: for a member behind a router, that is the router. */
-    private static String unresolved(Model model, ServedMember member) {
+    private static String unresolved(NodeState state, ServedMember member) {
+ Model model = state.cluster().model();
         IpAddress nextHop =
-                model.members().find(member.id()).map(model::nextHop).orElse(member.address());
+                model.members().find(member.id()).map(found -> model.nextHop(found, state.settings().nextHops())).orElse(member.address());
         return nextHop.equals(member.address()) ? nextHop.toString() : "router " + nextHop;
     }
 }

@@ -288,10 +288,15 @@ public sealed interface NodeEffect {
         }
     }
 
-    /** Announces exactly these VIPs and renews the route lease. Results in {@link NodeEvent.AnnouncementRead}. */
-    record Announce(SortedSet<IpAddress> vips) implements NodeEffect {
+    /**
+     * Announces exactly these host routes and renews the route lease. Results in {@link NodeEvent.AnnouncementRead}.
+     *
+     * @param backups those of them that the routers must use only if no other node has a normal route
+     */
+    record Announce(SortedSet<IpAddress> addresses, SortedSet<IpAddress> backups) implements NodeEffect {
         public Announce {
-            vips = Collections.unmodifiableSortedSet(new TreeSet<>(vips));
+            addresses = Collections.unmodifiableSortedSet(new TreeSet<>(addresses));
+            backups = Collections.unmodifiableSortedSet(new TreeSet<>(backups));
         }
     }
 

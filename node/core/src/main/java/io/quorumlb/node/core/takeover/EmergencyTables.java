@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
  * Lets a node that serves without a quorum use the members that it sees up, if a pool's committed table serves no client.
  * That happens if the servers lose their power before the nodes do. The committed table stays installed and verified; the
  * pool's listeners fail open to these members.
+ *
+ * <p>In a routed segment, one member that is down suffices, because the racks of the lost nodes take their members along.
  */
 public final class EmergencyTables {
     private static final Duration PERIOD = Duration.ofMillis(500);
@@ -67,7 +69,8 @@ public final class EmergencyTables {
                 && (step.installsAlone()
                         || (step.log().caughtUp()
                                 && (step.takeover().standalone().forced()
-                                        || !step.takeover().held().isEmpty())));
+                                        || !step.takeover().held().isEmpty()
+                                        || step.announcement().segment().demoted())));
     }
 
     /**
@@ -82,7 +85,10 @@ public final class EmergencyTables {
             return Optional.empty(); // Only a quorum can choose a primary.
         }
         boolean empty = cluster.empty(pool.id());
-        if (!inUse && !empty && !generation.eligible().stream().allMatch(member -> isDown(step, member.id()))) {
+        boolean sheds = step.announcement().segment().demoted()
+                && step.log().isLeaderless()
+                && generation.eligible().stream().anyMatch(member -> isDown(step, member.id()));
+        if (!inUse && !empty && !sheds && !generation.eligible().stream().allMatch(member -> isDown(step, member.id()))) {
             return Optional.empty();
         }
         List<Member> enabled = cluster.model().presentMembersOf(pool.id()).stream()
@@ -100,7 +106,7 @@ public final class EmergencyTables {
         if (!inUse && up.size() < Math.min(pool.minEligible(), enabled.size())) {
             return Optional.empty(); // All clients would hit the first member that returns.
         }
-        return up.isEmpty() || (!empty && up.stream().allMatch(generation::serves))
+        return up.isEmpty() || (!empty && !sheds && up.stream().allMatch(generation::serves))
                 ? Optional.empty()
                 : Optional.of(up);
     }

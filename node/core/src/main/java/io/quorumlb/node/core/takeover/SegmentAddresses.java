@@ -33,7 +33,7 @@ final class SegmentAddresses {
         return all;
     }
 
-    /** Returns the gateway and source addresses. */
+    /** Returns the gateway and source addresses, except those that the routers fail over. */
     static List<SegmentAddress> sources(StepContext step) {
         ClusterState cluster = step.log().cluster();
         List<SegmentAddress> sources = new ArrayList<>();
@@ -41,6 +41,7 @@ final class SegmentAddresses {
             cluster.model()
                     .segments()
                     .find(gateway.segmentId())
+                    .filter(segment -> !segment.routed())
                     .map(Segment::name)
                     .filter(step.settings().segments()::containsKey)
                     .ifPresent(segment -> cluster.addressesOf(gateway)

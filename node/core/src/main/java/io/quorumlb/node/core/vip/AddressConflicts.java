@@ -61,7 +61,7 @@ public final class AddressConflicts {
                 .forEach((name, port) -> Optional.ofNullable(
                                 step.settings().segments().get(name))
                         .ifPresent(link ->
-                                port.gateways().forEach(address -> watched.put(address, link.interfaceName()))));
+                                port.neighbourAddresses().forEach(address -> watched.put(address, link.interfaceName()))));
         String uplink = step.settings().uplink().interfaceName();
         Model model = step.log().cluster().model();
         step.network().view().filter(_ -> step.settings().bgp()).ifPresent(view -> {

@@ -133,8 +133,9 @@ public final class ExplainHandler {
     private void addForwarding() {
         Model model = state.cluster().model();
         response.setForwarding(WireEnums.FORWARDING.toWire(pool.forwarding()));
-        if (!model.nextHop(member).equals(member.key().address())) {
-            response.setRouter(model.nextHop(member).toString());
+        IpAddress nextHop = model.nextHop(member, state.settings().nextHops());
+if (!nextHop.equals(member.key().address())) {
+response.setRouter(nextHop.toString());
         }
         if (pool.probesVips()) {
 

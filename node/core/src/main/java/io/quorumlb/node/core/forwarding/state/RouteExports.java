@@ -36,6 +36,15 @@ public record RouteExports(
         return new RouteExports(vips, vips, false, List.of(), false);
     }
 
+    /** Returns the state without the routes of some addresses, which are no VIPs. */
+    public RouteExports without(SortedSet<IpAddress> sources) {
+        SortedSet<IpAddress> offeredVips = new TreeSet<>(offered);
+        SortedSet<IpAddress> exportedVips = new TreeSet<>(exported);
+        offeredVips.removeAll(sources);
+        exportedVips.removeAll(sources);
+        return new RouteExports(offeredVips, exportedVips, lastResort, sessions, demotable);
+    }
+
     /** Returns true if at least one VIP is announced. */
     public boolean announced() {
         return !exported.isEmpty();

@@ -19,6 +19,7 @@ import java.util.TreeSet;
  *
  * @param desired the desired state
  * @param vips the VIPs to announce
+ * @param segment the further routes of a routed segment, which may stay while the VIPs are withdrawn
  * @param owned the VIPs without a route that the node can forward: owned ones, whoever owns them, and foreign ones
  * @param reason the reason for withdrawing; empty while announcing
  * @param accepted true if the announcer last reported that BIRD has the routes
@@ -33,6 +34,7 @@ import java.util.TreeSet;
 public record RouteState(
         Desired desired,
         SortedSet<IpAddress> vips,
+        SegmentRoutes segment,
         SortedSet<IpAddress> owned,
         String reason,
         boolean accepted,
@@ -59,7 +61,7 @@ public record RouteState(
     public static RouteState initial(MonotonicTime now) {
         return new RouteState(
                 Desired.UNDECIDED,
-                new TreeSet<>(),
+                new TreeSet<>(), SegmentRoutes.NONE,
                 new TreeSet<>(),
                 "starting: flows are not verified yet",
                 false,
@@ -71,6 +73,22 @@ public record RouteState(
                 DecisionInputs.NOTHING);
     }
 
+    /** Returns all addresses to announce. */
+    public SortedSet<IpAddress> addresses() {
+        SortedSet<IpAddress> all = new TreeSet<>(vips);
+        all.addAll(segment.sources());
+        return all;
+    }
+
+    /** Returns the addresses to announce as backup routes. */
+    public SortedSet<IpAddress> backups() {
+        SortedSet<IpAddress> all = new TreeSet<>(segment.backups());
+        if (segment.demoted()) {
+            all.addAll(vips);
+        }
+        return all;
+    }
+
     /** Returns true if the node takes traffic: it exports a route, or can forward an owned VIP. */
     public boolean announced() {
         return exportsRoutes() || !owned.isEmpty();
@@ -80,7 +98,7 @@ public record RouteState(
     public boolean exportsRoutes() {
         // A failed call leaves the earlier routes in place. A successful withdrawal is newer than the polled exports.
         return exports.map(seen -> seen.announced() && (accepted || !problem.isEmpty()))
-                .orElse(accepted);
+                .orElse(accepted && (segment.sources().isEmpty() || !vips.isEmpty()));
     }
 
     /** Returns the reason why the node announces nothing or is withdrawing; meaningless in any other state. */

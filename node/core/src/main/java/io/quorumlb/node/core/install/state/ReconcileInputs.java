@@ -58,7 +58,7 @@ public record ReconcileInputs(
             ConntrackZones conntrackZones) {}
 
     public MemberMacs memberMacs() {
-        return new MemberMacs(LocalLinks.of(settings.segments(), network), neighbours);
+        return new MemberMacs(LocalLinks.of(settings.segments(), settings.routers(), network), neighbours);
     }
 
     /** Returns true if the desired state is the same as with the earlier inputs. */

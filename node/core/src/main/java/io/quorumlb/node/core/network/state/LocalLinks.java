@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network.state;
 
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import java.util.Collections;
@@ -12,9 +13,10 @@ import java.util.TreeMap;
  *
  * @param attachments by segment name
  * @param hostMacs the host's addresses on its shared links, each with the interface's MAC address
+ * @param nextHops the routers on the uplink, which are also those of a routed segment
  */
-public record LocalLinks(SortedMap<String, Attachment> attachments, SortedMap<NeighbourKey, MacAddress> hostMacs) {
-    public static LocalLinks of(SortedMap<String, Attachment> attachments, Optional<NetworkView> network) {
+public record LocalLinks(SortedMap<String, Attachment> attachments, SortedMap<NeighbourKey, MacAddress> hostMacs, SortedMap<IpFamily, IpAddress> nextHops) {
+    public static LocalLinks of(SortedMap<String, Attachment> attachments, SortedMap<IpFamily, IpAddress> nextHops, Optional<NetworkView> network) {
         SortedMap<NeighbourKey, MacAddress> macs = new TreeMap<>();
         for (Attachment link : attachments.values()) {
             if (link.shared()) {
@@ -24,7 +26,7 @@ public record LocalLinks(SortedMap<String, Attachment> attachments, SortedMap<Ne
                                         macs.put(new NeighbourKey(link.interfaceName(), address), own.mac())));
             }
         }
-        return new LocalLinks(attachments, Collections.unmodifiableSortedMap(macs));
+        return new LocalLinks(attachments, Collections.unmodifiableSortedMap(macs), nextHops);
     }
 
     /** Returns the key of an address in a segment; empty if the node has no link to that segment. */

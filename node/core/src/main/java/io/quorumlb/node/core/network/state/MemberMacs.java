@@ -9,7 +9,7 @@ import java.util.Optional;
 public record MemberMacs(LocalLinks links, NeighbourMacs neighbours) {
     /** Returns the MAC address of a member or its router; empty if it is unresolved, or the node has no link to the segment. */
     public Optional<MacAddress> mac(Segment segment, IpAddress member) {
-        return links.key(segment.name(), segment.nextHop(member))
+        return links.key(segment.name(), segment.nextHop(member, links.nextHops()))
                 .flatMap(key -> Optional.ofNullable(links.hostMacs().get(key))
                         .or(() -> neighbours.mac(key.interfaceName(), key.address())));
     }

@@ -1,0 +1,72 @@
+package io.quorumlb.node.core.forwarding;
+
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.forwarding.state.SegmentRoutes;
+import io.quorumlb.node.core.install.state.TableGap;
+import io.quorumlb.node.core.network.AddressRedirects;
+import io.quorumlb.node.core.ranking.PeerPathProbe;
+import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.pipeline.intent.SegmentPort;
+import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Decides the routes that a routed segment adds. Every node announces every gateway and source address, all but its
+ * committed owner as a backup. The network therefore fails an address over by itself, also without a quorum.
+ */
+final class SegmentRouting {
+    private SegmentRouting() {}
+
+    /** Returns the routes of a node whose switch has these flows. */
+    static SegmentRoutes desired(StepContext step, SwitchIntent verified) {
+        SortedSet<IpAddress> sources = new TreeSet<>();
+        SortedSet<IpAddress> backups = new TreeSet<>();
+        for (SegmentPort segment : verified.segments().values()) {
+            if (segment.routed() && step.settings().bgp()) {
+                segment.attracted()
+                        .filter(address -> verified.nextHop(address.family()).isPresent()
+                                && AddressRedirects.reachesSwitch(
+                                        step.network().view(), step.settings().uplink(), address))
+                        .forEach(sources::add);
+                sources.stream()
+                        .filter(address -> !segment.gateways().contains(address))
+                        .forEach(backups::add);
+            }
+        }
+        return new SegmentRoutes(sources, backups, step.announcement().segment().demoted());
+    }
+
+    /** Returns the addresses whose routes are not those of VIPs. */
+    static SortedSet<IpAddress> sources(ClusterState cluster) {
+        return cluster.model().routedSegment().map(Segment::allSources).orElseGet(TreeSet::new);
+    }
+
+    /**
+     * Returns true if the node's VIPs must be backup routes. A node whose rack is cut off keeps its BGP session, and would
+     * get traffic for outdated tables as soon as the rack returns. If the other racks are lost instead, the longer path
+     * changes nothing.
+     */
+    static boolean isDemoted(StepContext step) {
+        if (step.log().cluster().model().routedSegment().isEmpty()) {
+            return false;
+        }
+        long heard = step.settings().voters().stream()
+                .filter(voter -> !PeerPathProbe.staysSilent(step, voter))
+                .count();
+        return heard < step.settings().majority()
+                || (step.announcement().segment().demoted() && !hasCaughtUp(step));
+    }
+
+    private static boolean hasCaughtUp(StepContext step) {
+        return !step.log().isLeaderless()
+                && step.takeover().emergency().members().isEmpty()
+                && step.datapath().verified().isPresent()
+                && step.datapath().table().gap().filter(gap -> gap.kind() != TableGap.Kind.TOLERATED).isEmpty()
+                && step.gossip().peers().values().stream()
+                        .flatMap(peer -> peer.report().stream())
+                        .allMatch(report -> report.appliedIndex() <= step.log().appliedIndex());
+    }
+}
