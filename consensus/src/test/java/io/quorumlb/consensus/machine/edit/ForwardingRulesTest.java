@@ -1,5 +1,6 @@
 package io.quorumlb.consensus.machine.edit;
 
+import java.util.Map;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.V4;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.V6;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.batch;
@@ -70,7 +71,7 @@ class ForwardingRulesTest {
         assertEquals(
                 List.of(ip("192.0.2.21"), ip("192.0.2.1"), ip("fe80::1")),
                 net.model().members().values().stream()
-                        .map(net.model()::nextHop)
+                        .map(member -> net.model().nextHop(member, Map.of()))
                         .toList());
     }
 
