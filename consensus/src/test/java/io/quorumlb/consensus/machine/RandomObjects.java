@@ -112,7 +112,9 @@ final class RandomObjects {
         if (networks.isEmpty() || random.nextBoolean()) {
             networks.add(network(third, IpFamily.IPV6));
         }
-        return new Segment(0, name("s"), networks, meta());
+        boolean routed = third == NAMES - 1
+                && networks.stream().allMatch(network -> network.router().isEmpty() && network.gateways().size() == 3);
+        return new Segment(0, name("s"), networks, routed, meta());
     }
 
     private Network network(int third, IpFamily family) {

@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.install;
 
+import java.nio.ByteBuffer;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -52,6 +53,22 @@ class ReassemblyBufferTest {
                             .toArray());
         }
         assertEquals(0, buffer.takeFailures(100));
+    }
+
+    @ParameterizedTest
+    @EnumSource(IpFamily.class)
+    void largeFragmentIsCutIntoSmallOnesOfTheSamePacket(IpFamily family) {
+        List<byte[]> frames = TestFragments.fromClient(family, 1, 1, 5000);
+        IpFragment third = IpFragment.parse(frames.get(2)).orElseThrow();
+        ByteBuffer large = ByteBuffer.allocate(frames.get(1).length + third.length())
+                .put(frames.get(1))
+                .put(frames.get(2), frames.get(2).length - third.length(), third.length());
+        int lengthAt = family == IpFamily.IPV4 ? 16 : 18;
+        large.putShort(lengthAt, (short) (large.getShort(lengthAt) + third.length()));
+
+        List<byte[]> cut = IpFragment.parse(large.array()).orElseThrow().split();
+
+        assertArrayEquals(frames.subList(1, 3).toArray(), cut.toArray());
     }
 
     @Test

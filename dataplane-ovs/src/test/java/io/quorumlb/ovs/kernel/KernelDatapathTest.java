@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.kernel;
 
+import io.quorumlb.ovs.pipeline.tunnel.RoutedPacketsTest;
 import io.quorumlb.ovs.install.KernelSlotMarksTest;
 import io.quorumlb.ovs.install.LeaseGateTest;
 import io.quorumlb.ovs.neighbour.AnnouncementPacketsTest;
@@ -79,6 +80,7 @@ class KernelDatapathTest {
                 SourceNatPathPacketsTest.class,
                 SourceNatResetPacketsTest.class),
         SOURCE_PORTS(LowPortPacketsTest.class, PortReusePacketsTest.class),
+        ROUTED(RoutedPacketsTest.class),
         PATH_CHECKS(PathCheckPacketsTest.class),
         RETRIES(RetryPacketsTest.class),
         SOCKETS(SourceNatSocketsPacketsTest.class),

@@ -1,5 +1,7 @@
 package io.quorumlb.ovs.pipeline;
 
+import io.quorumlb.net.ProbeNetwork;
+import io.quorumlb.ovs.connection.PeerTunnel;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
@@ -158,7 +160,7 @@ final class RandomIntents {
                 new TreeSet<>(
                         PEERS.stream().map(peer -> mac(network, 10 + peer)).toList()),
                 byFamily(some(FAMILIES), _ -> mac(network, 1)),
-                byFamily(FAMILIES, family -> prefix(family, network)), false);
+                byFamily(FAMILIES, family -> prefix(family, network)), isRouted(network));
     }
 
     private ServedPool pool(int id, IpFamily family) {
@@ -361,9 +363,20 @@ final class RandomIntents {
         List<Replication.Peer> peers = some(PEERS).stream()
                 .flatMap(peer -> segments.stream()
                         .map(network -> new Replication.Peer(
-                                portOf(network).number(), mac(network, 11), mac(network, 10 + peer))))
+                                portOf(network).number(), mac(network, 11), mac(network, 10 + peer), tunnelTo(network, peer))))
                 .toList();
         return new Replication(TrackingFixture.TAG, peers, peers, oneIn(4), oneIn(4));
+    }
+
+    private boolean isRouted(int network) {
+        return network == UPLINK && listeners.size() % 3 == 0;
+    }
+
+    private Optional<PeerTunnel> tunnelTo(int network, int peer) {
+        IpAddress standIn = ProbeNetwork.Block.PEERS.standIn(IpFamily.IPV4, peer);
+        IpAddress remote = address(IpFamily.IPV4, 20 + peer, 11);
+        return Optional.of(new PeerTunnel(50, 7, address(IpFamily.IPV4, network, 11), remote, standIn, standIn))
+                .filter(_ -> isRouted(network));
     }
 
     private List<ClientRoute> routes() {

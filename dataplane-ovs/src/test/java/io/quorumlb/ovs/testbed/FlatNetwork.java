@@ -180,6 +180,11 @@ public final class FlatNetwork implements AutoCloseable {
         setFailed(host, true);
     }
 
+    /** Drops the frames between a host and the other isolated ones, until it is disconnected. */
+    public void isolate(FlatHost host) {
+        link.run("bridge", "link", "set", "dev", host.name(), "isolated", "on");
+    }
+
     /** Undoes {@link #disconnect}. */
     public void reconnect(FlatHost host) {
         link.ip("link", "set", "dev", host.name(), "master", "lan0");

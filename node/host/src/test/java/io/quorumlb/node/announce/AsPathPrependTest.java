@@ -56,6 +56,28 @@ class AsPathPrependTest {
         }
     }
 
+    @Test
+    void backupRouteLosesEvenAgainstADemotedOne() throws Exception {
+        String backup = SHORT + (" " + SHORT).repeat(8);
+        try (var router = router();
+                var n1 = node(11);
+                var n2 = node(12)) {
+            assertEquals("", n1.announcer().announce(VIPS).problem());
+            assertEquals("", n2.announcer().announce(VIPS, VIPS).problem());
+            awaitPaths(router, SHORT, backup);
+
+            n1.ask(UNCONFIRMED);
+            awaitPaths(router, LONG, backup);
+
+            assertEquals("", n2.announcer().announce(VIPS).problem());
+            assertEquals("", n1.announcer().announce(VIPS, VIPS).problem());
+            awaitPaths(router, SHORT, backup);
+
+            assertEquals("", n2.announcer().withdraw().problem());
+            awaitPaths(router, backup);
+        }
+    }
+
     private RealBird router() throws IOException {
         Path own = Files.createDirectory(directory.resolve("router"));
         return RealBird.start(own, """

@@ -65,6 +65,7 @@ class ShippedBirdConfigurationTest {
         try (var bird = RealBird.start(directory, text)) {
             var vips = new TreeSet<>(List.of(IpAddress.parse("203.0.113.10"), IpAddress.parse("2001:db8:99::10")));
             assertEquals(new AnnounceResult(true, ""), bird.announcer().announce(vips));
+            assertEquals(new AnnounceResult(true, ""), bird.announcer().announce(vips, vips), "as backups");
             assertHas(bird, "vips", "203.0.113.10/32");
             assertHas(bird, "vips_spare", "203.0.113.10/32");
             assertHas(bird, "vips6", "2001:db8:99::10/128");
