@@ -1,5 +1,7 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.FailOpenPools;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -17,6 +19,9 @@ import java.util.SortedSet;
  * pool is empty. It depends only on committed state, so all nodes build the same table. The exception is an emergency table.
  */
 final class FailOpenTable {
+    /** Outside a handover, the entries of an emergency take the epoch that a cluster reaches last. */
+    private static final int EMERGENCY_EPOCH = 0xffff;
+
     private FailOpenTable() {}
 
     /**
@@ -59,9 +64,28 @@ final class FailOpenTable {
                         Optional.of(TableCache.of(definition)),
                         PoolStatus.EMPTY,
                         pool.forwarding(),
-                        pool.tracking(),
+                        pool.forwarding() == Forwarding.TUNNEL && pool.status() != PoolStatus.EMPTY ? keepingConnections(pool) : pool.tracking(),
                         pool.singlePrimary(),
                         pool.connectAttempts())
                 : pool;
+    }
+
+    /** Tracks all slots, so that the open TCP connections stay with the members to which the committed state leads them. */
+    private static PoolTracking keepingConnections(ServedPool pool) {
+        PoolTracking committed = pool.tracking();
+        SlotTable table = pool.table();
+        SlotTable previous = SlotTable.of(
+                pool.id(),
+                Math.max(table.slots(), committed.slots()),
+                slot -> committed.previousOwner(slot) == SlotTable.NO_OWNER ? table.owner(slot % table.slots()) : committed.previousOwner(slot));
+        return new PoolTracking(
+                committed.epoch() == 0 ? EMERGENCY_EPOCH : committed.epoch(),
+                committed.previousOwners(),
+                committed.learning(),
+                committed.lostTcp(),
+                committed.lostUdp(),
+                committed.listenerOrder(),
+                committed.affinity(),
+                Optional.of(previous));
     }
 }

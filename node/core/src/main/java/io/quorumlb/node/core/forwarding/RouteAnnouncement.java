@@ -81,7 +81,7 @@ public final class RouteAnnouncement {
                 step.settings(),
                 step.log().cluster(),
                 exports.orElseGet(() -> RouteExports.all(before.vips())),
-                before.owned());
+                before.owned(), before.segment().demoted());
         step.setAnnouncement(before.with().exports(exports).report(report).build());
         step.markDirtyIf(!report.equals(before.report()));
         logSessions(step, before.report().sessions(), report.sessions());
@@ -187,6 +187,7 @@ public final class RouteAnnouncement {
 
     private static void decide(StepContext step) {
 
+        SegmentRouting.checkContact(step);
         SegmentRoutes segment = step.announcement().segment();
         if (SegmentRouting.isDemoted(step) != segment.demoted()) {
             setSegmentRoutes(step, new SegmentRoutes(segment.sources(), segment.backups(), !segment.demoted()));
@@ -210,6 +211,7 @@ public final class RouteAnnouncement {
                 step.datapath().verified(),
                 step.datapath().quarantine(),
                 step.announcement().desired(),
+                step.announcement().segment().demoted(),
                 step.datapath().lease().lapsed(),
                 step.datapath().table().filling());
         var inputs = new DecisionInputs(all);

@@ -1,5 +1,10 @@
 package io.quorumlb.node.core.forwarding;
 
+import java.util.Optional;
+import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.node.core.ranking.state.PeerPathState;
+import io.quorumlb.node.core.forwarding.state.RouteState;
+import io.quorumlb.node.core.forwarding.state.RackContact;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
@@ -44,20 +49,34 @@ final class SegmentRouting {
         return cluster.model().routedSegment().map(Segment::allSources).orElseGet(TreeSet::new);
     }
 
+    /** Notes the start and the end of a period without contact to the other racks. */
+    static void checkContact(StepContext step) {
+        RackContact before = step.announcement().racks();
+        boolean lost = isCutOff(step);
+        if (lost != before.lost()) {
+            step.setAnnouncement(step.announcement().withRacks(new RackContact(lost, lost ? before.restoredAt() : Optional.of(step.now))));
+        }
+    }
+
+    /** A controller that has just started has heard nobody yet, and must change no route for that. */
+    private static boolean isCutOff(StepContext step) {
+        return step.announcement().desired() != RouteState.Desired.UNDECIDED
+                && step.log().cluster().model().routedSegment().isPresent()
+                && step.settings().voters().stream().filter(voter -> responds(step, voter)).count() < step.settings().majority();
+    }
+
+    /** A switch without a controller counts, because its spare routes would beat this node's backups. */
+    private static boolean responds(StepContext step, NodeId node) {
+        return !PeerPathProbe.staysSilent(step, node) || PeerPathProbe.finding(step, node) == PeerPathState.Result.ANSWERS;
+    }
+
     /**
      * Returns true if the node's VIPs must be backup routes. A node whose rack is cut off keeps its BGP session, and would
      * get traffic for outdated tables as soon as the rack returns. If the other racks are lost instead, the longer path
      * changes nothing.
      */
     static boolean isDemoted(StepContext step) {
-        if (step.log().cluster().model().routedSegment().isEmpty()) {
-            return false;
-        }
-        long heard = step.settings().voters().stream()
-                .filter(voter -> !PeerPathProbe.staysSilent(step, voter))
-                .count();
-        return heard < step.settings().majority()
-                || (step.announcement().segment().demoted() && !hasCaughtUp(step));
+        return step.announcement().racks().lost() || (step.announcement().segment().demoted() && !hasCaughtUp(step));
     }
 
     private static boolean hasCaughtUp(StepContext step) {

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network;
 
+import java.util.Comparator;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
@@ -54,15 +55,16 @@ public final class Isolation {
                         .findFirst());
     }
 
-    /** Returns true if the link is down, or the hosts that should respond do not. */
+    /** Returns true if the link is down, or the hosts or racks that should respond do not. */
     public boolean holds() {
-        return check.filter(link -> link.downRounds() > 0 || (link.isSilent(step.now) && hasReferences(link)))
+        return step.announcement().racks().lost() || check.filter(link -> link.downRounds() > 0 || (link.isSilent(step.now) && hasReferences(link)))
                 .isPresent();
     }
 
     /** Returns the end of the last isolation; empty if there was none. */
     public Optional<MonotonicTime> endedAt() {
-        return check.flatMap(LinkCheck::restoredAt);
+        return Stream.concat(check.flatMap(LinkCheck::restoredAt).stream(), step.announcement().racks().restoredAt().stream())
+                .max(Comparator.comparingLong(MonotonicTime::nanos));
     }
 
     /** Returns true unless the node may have been cut off ever since the given time. */

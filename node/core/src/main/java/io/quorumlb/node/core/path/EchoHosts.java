@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.path;
 
+import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -96,7 +97,7 @@ final class EchoHosts {
                 ? segment.map(known -> report.addresses().get(known.name()))
                 : report.uplinkAddresses().stream().filter(this::isOnLink).findFirst();
         Optional<MacAddress> mac = segment.isPresent()
-                ? segment.map(known -> report.links().get(known.name())).map(NodeLink::mac)
+                ? segment.flatMap(known -> known.routed() ? address.flatMap(peer -> NeighbourResolution.nextHopMac(step, peer.family())) : Optional.ofNullable(report.links().get(known.name())).map(NodeLink::mac))
                 : report.uplinkMac();
         if (address.isEmpty() || mac.isEmpty()) {
             return;

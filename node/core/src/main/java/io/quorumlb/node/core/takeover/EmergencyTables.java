@@ -85,9 +85,7 @@ public final class EmergencyTables {
             return Optional.empty(); // Only a quorum can choose a primary.
         }
         boolean empty = cluster.empty(pool.id());
-        boolean sheds = step.announcement().segment().demoted()
-                && step.log().isLeaderless()
-                && generation.eligible().stream().anyMatch(member -> isDown(step, member.id()));
+        boolean sheds = sheds(step, generation, inUse);
         if (!inUse && !empty && !sheds && !generation.eligible().stream().allMatch(member -> isDown(step, member.id()))) {
             return Optional.empty();
         }
@@ -109,6 +107,19 @@ public final class EmergencyTables {
         return up.isEmpty() || (!empty && !sheds && up.stream().allMatch(generation::serves))
                 ? Optional.empty()
                 : Optional.of(up);
+    }
+
+    /**
+     * Returns true if a node in a routed segment must spare an eligible member. Only its clients tell a lone survivor from a
+     * node behind a failed spine, whose table would differ from its peers' when the spine returns.
+     */
+    private static boolean sheds(StepContext step, PoolGeneration generation, boolean inUse) {
+        return step.announcement().segment().demoted()
+                && (inUse || step.counters().hasTrafficAfter(step.log().leadershipSince()))
+                && generation.eligible().stream()
+                        .flatMap(member -> step.probes().find(member.id()).stream())
+                        // A node without contact to the other racks gives a silent member no health.
+                        .anyMatch(probe -> !probe.up() && (probe.health().isPresent() || probe.unanswered().isPresent()));
     }
 
     private static boolean isDown(StepContext step, int member) {

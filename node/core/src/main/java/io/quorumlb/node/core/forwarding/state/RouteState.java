@@ -20,6 +20,7 @@ import java.util.TreeSet;
  * @param desired the desired state
  * @param vips the VIPs to announce
  * @param segment the further routes of a routed segment, which may stay while the VIPs are withdrawn
+ * @param racks the contact with the other racks of that segment
  * @param owned the VIPs without a route that the node can forward: owned ones, whoever owns them, and foreign ones
  * @param reason the reason for withdrawing; empty while announcing
  * @param accepted true if the announcer last reported that BIRD has the routes
@@ -35,6 +36,7 @@ public record RouteState(
         Desired desired,
         SortedSet<IpAddress> vips,
         SegmentRoutes segment,
+        RackContact racks,
         SortedSet<IpAddress> owned,
         String reason,
         boolean accepted,
@@ -61,7 +63,7 @@ public record RouteState(
     public static RouteState initial(MonotonicTime now) {
         return new RouteState(
                 Desired.UNDECIDED,
-                new TreeSet<>(), SegmentRoutes.NONE,
+                new TreeSet<>(), SegmentRoutes.NONE, RackContact.INTACT,
                 new TreeSet<>(),
                 "starting: flows are not verified yet",
                 false,

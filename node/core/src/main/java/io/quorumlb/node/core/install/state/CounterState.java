@@ -111,6 +111,11 @@ public record CounterState(
         return olderActivity;
     }
 
+    /** Returns true if the last two samples show a listener's packet that arrived after a time. */
+    public boolean hasTrafficAfter(MonotonicTime time) {
+        return underTraffic && earlier.filter(sample -> sample.at.reached(time)).isPresent();
+    }
+
     /** Returns true once two samples exist. */
     public boolean hasRates() {
         return earlier.isPresent();

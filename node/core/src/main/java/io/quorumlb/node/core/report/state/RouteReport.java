@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param sessions in the order of BIRD's configuration
  * @param gaps VIPs that the node should announce and does not
- * @param lastResort true while the watchdog has the routes exported with a prepended AS path
+ * @param lastResort true while the VIPs are exported with a prepended AS path, by the watchdog or as backup routes
  * @param withoutBgp true if the node runs without BIRD
  */
 public record RouteReport(List<BgpSession> sessions, List<RouteGap> gaps, boolean lastResort, boolean withoutBgp) {
