@@ -28,6 +28,9 @@ final class BreakExcuses {
     private final long openedAt;
     private final boolean relays;
     private final boolean relaysRequests;
+    /** True if it may have got its member from the table of a lone survivor. */
+    private final boolean openedAlone;
+
     private final CommittedEnds ends;
     private final List<?> mapping;
     private Optional<ExpectedCopies> copies = Optional.empty();
@@ -56,6 +59,7 @@ final class BreakExcuses {
         mapping = mapping(world.latest());
         opener = connection.translator();
         openedAt = world.now();
+        openedAlone = !connection.hasSourceNat() && mayServeAlone(opener) && !connection.ownsSlot(world.latest());
         deliveredAt = world.now();
         if (connection.isTracked()) {
             expectCopies();
@@ -172,7 +176,21 @@ final class BreakExcuses {
                 && !timeline.since(Condition.OfCluster.FAULT, deliveredAt);
     }
 
+    /** Returns true if a node of a routed segment may use an emergency table, which it keeps until the leader's agrees. */
+    private boolean mayServeAlone(SimNode node) {
+        return world.topology.hasRacks()
+                && timeline.within(Condition.OfCluster.NO_QUORUM, OutageExcuses.FAILOVER_MAX)
+                && node.state().takeover().emergency().covers(connection.pool(world.latest()).id());
+    }
+
     private Optional<Excuse> riskAt(SimNode node, boolean request) {
+        if (request && openedAlone && !mayServeAlone(node) && !connection.passesWithoutEntry(node)) {
+            return Optional.of(Excuse.EMERGENCY_TABLE);
+        }
+        // UDP has no first packet, so a flow from before the emergency looks new.
+        if (request && !connection.isTcp() && !connection.hasSourceNat() && mayServeAlone(node) && !connection.passesWithoutEntry(node)) {
+            return Optional.of(Excuse.EMERGENCY_TABLE);
+        }
         if (timeline.within(OfNode.ALTERED.of(node), FaultRecorder.CATCH_UP)
                 && timeline.since(OfNode.ALTERED.of(node), timeline.last(OfNode.CURRENT.of(node)))
                 && node.ovs.hasAltered(connection.flows(request))) {

@@ -219,7 +219,7 @@ final class ClientConnection {
     Fate send(Optional<SimNode> via, int flags) {
         path.clear();
         via.ifPresent(path::add);
-        if (via.filter(node -> world.lan.reachesRouter(node.id)).isEmpty()) {
+        if (via.filter(node -> world.lan.reachesClients(node.id)).isEmpty()) {
             return new Fate.NoRoute();
         }
         int size = flags == ACK ? requestSize : SimPorts.SMALL;
@@ -291,7 +291,7 @@ final class ClientConnection {
         if (nextHop.isEmpty()) {
             return cross(world.ports.of(host()), SimPorts.Port.ROUTER, size).orElseGet(Fate.Delivered::new);
         }
-        Optional<SimNode> via = new SimRoutes(world).neighbour(world.topology.segmentOf(host()), nextHop.get());
+        Optional<SimNode> via = new SimRoutes(world).fromHost(host(), nextHop.get(), socket.orElseThrow().peerPort);
         via.ifPresent(path::add);
         if (via.isEmpty() || !world.reaches(via.get(), host())) {
             return via.isEmpty() ? new Fate.NoRoute() : new Fate.NoResponse();
@@ -304,7 +304,7 @@ final class ClientConnection {
         if (!(fate instanceof Fate.Delivered)) {
             return fate;
         }
-        return world.lan.reachesRouter(translator().id)
+        return world.lan.reachesClients(translator().id)
                 ? crossToEnd(SimPorts.Port.ROUTER, size).orElse(fate)
                 : new Fate.NoRoute();
     }
@@ -383,7 +383,7 @@ final class ClientConnection {
     /** Sends a packet from any member's socket, without an effect on either end. Returns true if it reaches the client. */
     boolean respondFrom(Socket from, int flags) {
         return new SimRoutes(world)
-                        .neighbour(world.topology.segmentOf(from.host), from.peer)
+                        .fromHost(from.host, from.peer, from.peerPort)
                         .filter(node -> world.reaches(node, from.host))
                         .stream()
                         .flatMap(node -> world.lan.carry(node, fromMember(node, from, flags), _ -> {}).stream())
@@ -418,10 +418,9 @@ final class ClientConnection {
 
     /** Sends a packet of the member, through whichever node has its next hop. */
     Fate reply(int flags) {
-        String segment = world.topology.segmentOf(socket.orElseThrow().host);
         return replyNextHop()
                 .map(nextHop -> new SimRoutes(world)
-                        .neighbour(segment, nextHop)
+                        .fromHost(host(), nextHop, socket.orElseThrow().peerPort)
                         .map(node -> reply(node, flags))
                         .orElseGet(Fate.NoRoute::new))
                 .orElseGet(Fate.Delivered::new);
@@ -450,7 +449,7 @@ final class ClientConnection {
 
     boolean reachesClient(Verdict.Departure departure) {
         return departure.port() == SimTopology.port(world.topology.uplink())
-                && departure.packet().destinationMac().equals(SimTopology.ROUTER_MAC)
+                && world.topology.isForRouter(departure.packet())
                 && departure.packet().tuple().equals(requestTuple().reversed());
     }
 
@@ -459,7 +458,7 @@ final class ClientConnection {
         MacAddress next = departure.packet().destinationMac();
         return departure.port() == SimTopology.port(world.topology.segmentOf(host))
                 && (world.topology.isRouted(host)
-                        ? next.equals(SimTopology.ROUTER_MAC)
+                        ? world.topology.isForRouter(departure.packet())
                         : SimTopology.host(next) == host)
                 && departure.packet().tuple().equals(replyTuple().reversed());
     }
@@ -526,7 +525,7 @@ final class ClientConnection {
 
     private Packet fromMember(SimNode node, Socket from, int flags) {
         String segment = world.topology.segmentOf(from.host);
-        MacAddress sender = world.topology.isRouted(from.host) ? SimTopology.ROUTER_MAC : world.hosts.mac(from.host);
+        MacAddress sender = world.topology.isRouted(from.host) ? world.topology.routerMac(node.id) : world.hosts.mac(from.host);
         var header = new TcpHeader(memberSequence(from), clientSequence(), flags);
         return packet(segment, sender, node, from.local, from.localPort, from.peer, from.peerPort, header);
     }
@@ -534,7 +533,7 @@ final class ClientConnection {
     private Packet fromClient(SimNode node, int flags) {
         return packet(
                 world.topology.uplink(),
-                SimTopology.ROUTER_MAC,
+                world.topology.routerMac(node.id),
                 node,
                 tuple.client,
                 tuple.clientPort,

@@ -74,6 +74,8 @@ sealed interface Condition {
         SHARED_OUTAGE,
         /** Any other step of the plan runs. */
         OTHER_STEP,
+        /** A written plan excuses only the failure of a connection's member, or a fault before it was established. */
+        NO_BREAK_EXPECTED,
         /** An operator resets connections. */
         RESET
     }

@@ -156,6 +156,9 @@ final class ConvergenceCheck {
             return Optional.of("is not announced: "
                     + ReportBuilder.report(node.state(), node.now()).notAnnouncedReason());
         }
+        if (node.bird.isBackup(world.topology.vip())) {
+            return Optional.of("announces its VIP as a backup");
+        }
         if (node.ovs.holdsRemovedSlots()) {
             return Optional.of("keeps the slots of a removed set");
         }

@@ -12,6 +12,7 @@ enum Excuse {
     IDLE_TIMEOUT,
     STALE_NODE,
     POOL_REFILLED,
+    EMERGENCY_TABLE,
     NO_COPY,
     ALTERED_FLOW,
 

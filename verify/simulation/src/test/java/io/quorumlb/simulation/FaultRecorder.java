@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import java.util.stream.Stream;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
@@ -190,7 +191,7 @@ final class FaultRecorder {
         timeline.set(OfHost.BANS_ALL.of(host), bansAll(host));
         timeline.set(
                 OfHost.SILENT.of(host), lossy || world.nodes().stream().anyMatch(node -> !world.reaches(node, host)));
-        boolean serving = world.nodes().stream().anyMatch(node -> world.hosts.accepts(node.id, host, monitor));
+        boolean serving = nodesAtSpine().anyMatch(node -> world.hosts.accepts(node.id, host, monitor));
         timeline.set(OfHost.SERVING.of(host), serving);
         timeline.set(OfHost.STOPPED.of(host), !serving);
     }
@@ -248,9 +249,14 @@ final class FaultRecorder {
 
     /** Returns true if the node reaches the router, and each host that any node reaches. */
     private boolean reachesAll(SimNode node) {
-        return node.bird.isEstablished()
+        return node.bird.isEstablished() && world.racks.reachesSpine(node.id)
                 && hosts().allMatch(host -> world.reaches(node, host)
-                        || world.nodes().stream().noneMatch(other -> world.reaches(other, host)));
+                        || nodesAtSpine().noneMatch(other -> world.reaches(other, host)));
+    }
+
+    /** A host that only a rack without clients reaches is as good as dead. */
+    private Stream<SimNode> nodesAtSpine() {
+        return world.nodes().stream().filter(node -> world.racks.reachesSpine(node.id));
     }
 
     private static IntStream hosts() {

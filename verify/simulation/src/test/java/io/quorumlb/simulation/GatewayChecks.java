@@ -1,5 +1,6 @@
 package io.quorumlb.simulation;
 
+import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
@@ -21,14 +22,39 @@ import java.util.TreeSet;
 final class GatewayChecks {
     private static final int ANSWER_PRIORITY = 990;
 
+    private final World world;
     private final CommittedHistory canon;
 
-    GatewayChecks(CommittedHistory canon) {
+    GatewayChecks(World world, CommittedHistory canon) {
+        this.world = world;
         this.canon = canon;
+    }
+
+    /** Requires that a node has normal routes only for the gateway and source addresses that it owns. */
+    void announced(SimNode node, NodeEffect.Announce routes) {
+        ClusterState state = canon.at(node.state().appliedIndex());
+        state.model().routedSegment().ifPresent(segment -> {
+            SortedSet<IpAddress> normal = new TreeSet<>(routes.addresses());
+            normal.retainAll(segment.allSources());
+            normal.removeAll(routes.backups());
+            if (!state.gatewaysOf(segment, node.id).containsAll(normal)) {
+                throw broken("%s has normal routes for %s, but owns %s".formatted(node.id, normal, state.gatewaysOf(segment, node.id)));
+            }
+        });
+    }
+
+    /** Requires that no node resolves an address that is on no link. */
+    void resolved(SimNode node, NodeEffect.ResolveNeighbours resolve) {
+        if (resolve.requests().stream().map(NeighbourRequest::target).anyMatch(world.topology::isInRoutedPrefix)) {
+            throw broken("%s resolves an address of the routed segment: %s".formatted(node.id, resolve));
+        }
     }
 
     /** A node is about to tell everybody in a segment who answers for an address. */
     void reported(SimNode node, NodeEffect.SendFrames send) {
+        if (world.topology.hasRacks()) {
+            throw broken("%s advertises in a routed segment: %s".formatted(node.id, send));
+        }
         long index = node.state().appliedIndex();
         // A holder needs no current state, because it has probed the address.
         if (send.frames().stream()
@@ -91,6 +117,10 @@ final class GatewayChecks {
                     continue;
                 }
                 SortedSet<IpAddress> wanted = latest.gatewaysOf(segment, node.id);
+                if (segment.routed()) {
+                    gaps.addAll(routeGaps(node, segment, wanted));
+                    wanted = new TreeSet<>();
+                }
                 SortedSet<IpAddress> answered = answered(node, segment, nodes);
                 if (!wanted.equals(answered)) {
                     gaps.add("switch of %s responds in segment %s for %s, expected %s"
@@ -99,6 +129,14 @@ final class GatewayChecks {
             }
         }
         return gaps;
+    }
+
+    /** Every node has a route for every address, and all but its owner a backup. */
+    private static List<String> routeGaps(SimNode node, Segment segment, SortedSet<IpAddress> owned) {
+        return segment.allSources().stream()
+                .filter(address -> !node.bird.advertises(address) || !node.hasRouteLease() || node.bird.isBackup(address) == owned.contains(address))
+                .map(address -> "%s lacks its %s route for %s".formatted(node.id, owned.contains(address) ? "normal" : "backup", address))
+                .toList();
     }
 
     private static SortedSet<IpAddress> answered(SimNode node, Segment segment, List<SimNode> nodes) {

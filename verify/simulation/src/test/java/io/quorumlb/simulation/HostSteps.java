@@ -26,7 +26,7 @@ final class HostSteps {
             STATE.of("servers-restart", HostSteps::restartAll),
             EVENT.of("expect-members", HostSteps::requireEligible, Parameter.of("count", List.of(1, 2, 3, 4)))
                     .times(0),
-            EVENT.of("mac-change", HostSteps::changeMac, HOST),
+            EVENT.of("mac-change", HostSteps::changeMac, HOST).without(Trait.ROUTED),
             STATE.of(
                             "reports-weight",
                             step -> step.atEnd(step.world.weights.report(step.host(0), step.number(1))),

@@ -132,7 +132,7 @@ enum Invariant {
     NO_STALE_CHANGE_AFTER_PAUSE,
     /**
      * The sender of each gateway advertisement owns the gateway at its applied index, which is no older than its last
-     * pause. After convergence only the preferred owner responds for each gateway.
+     * pause. After convergence only the preferred owner responds for each gateway. In a routed segment the same holds for normal routes: every other node has a backup route, and none uses ARP for them.
      */
     GATEWAYS_FOLLOW_THE_LOG,
     /**

@@ -55,7 +55,7 @@ final class InvariantChecker {
         this.rebuilds = new RebuildChecks(world);
         this.vips = new VipChecks(world);
         this.load = new LoadChecks(world);
-        this.gateways = new GatewayChecks(canon);
+        this.gateways = new GatewayChecks(world, canon);
         this.verdicts = new VerdictChecks(world, book);
         this.retention = new RetentionChecks(world, verdicts.oldest());
     }
@@ -227,6 +227,10 @@ final class InvariantChecker {
             switches.changeWanted(node, delta);
         } else if (effect instanceof NodeEffect.SendFrames send) {
             gateways.reported(node, send);
+        } else if (effect instanceof NodeEffect.Announce announce) {
+            gateways.announced(node, announce);
+        } else if (effect instanceof NodeEffect.ResolveNeighbours resolve) {
+            gateways.resolved(node, resolve);
         }
         routes.onEffect(node, effect);
         leases.onEffect(node, effect);

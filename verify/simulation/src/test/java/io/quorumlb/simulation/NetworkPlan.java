@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  *
  * @param flat true for one shared link that is both the uplink and the only segment; false for three dedicated links
  * @param ownedVip true if the VIP lies in the segment and the nodes have no BGP; only on a flat network
- * @param routedHosts true if every second host is behind the segment's router; only with source NAT and tunnels
+ * @param routedHosts true if hosts are behind a router, in a routed segment all and otherwise every second; only with source NAT and tunnels
  * @param modes the modes that operators give the pool; it starts with the first
  * @param connectionRate the listener's initial limit on new connections per second; 0 for none
  * @param witness true if the last node is a witness
@@ -43,7 +43,7 @@ record NetworkPlan(
 
     static NetworkPlan of(Set<Trait> traits) {
         boolean flat = !traits.contains(Trait.DEDICATED);
-        boolean routed = traits.contains(Trait.ROUTED_MEMBERS);
+        boolean routed = traits.contains(Trait.ROUTED_MEMBERS) || traits.contains(Trait.ROUTED);
         Forwarding first = Stream.of(Trait.NAT, Trait.DIRECT, Trait.TUNNEL)
                 .filter(traits::contains)
                 .map(mode -> Forwarding.valueOf(mode.name()))
@@ -56,7 +56,7 @@ record NetworkPlan(
                         mode != first && !(flat && mode == Forwarding.NAT) && !(routed && mode == Forwarding.DIRECT));
         return new NetworkPlan(
                 flat,
-                flat && !traits.contains(Trait.BGP),
+                flat && !traits.contains(Trait.BGP) && !traits.contains(Trait.ROUTED),
                 routed,
                 Stream.concat(Stream.of(first), others).toList(),
                 traits.contains(Trait.RATE_LIMITS) ? 5_000 : 0,

@@ -26,6 +26,7 @@ final class NodeSteps {
                     .times(6),
             FAULT.of("quorum-lost", NodeSteps::loseQuorum, FORWARDER, Parameter.of("gap", List.of(0, 2, 6)))
                     .times(2),
+            FAULT.of("rack-lost", NodeSteps::loseRack, NODE).with(Trait.ROUTED).times(16),
             FAULT.of("host-frozen", NodeSteps::freezeHost, NODE).times(2),
             FAULT.of("shutdown", step -> shutDown(step, true), NODE).times(3),
             FAULT.of("power-loss-during-write", NodeSteps::losePowerDuringWrite, NODES)
@@ -98,6 +99,11 @@ final class NodeSteps {
                     Duration.ofSeconds(node == lost.getLast() ? step.number(1) : 0),
                     () -> step.atEnd(step.world.begin("host-lost " + node)::end));
         }
+    }
+
+    private static void loseRack(RunningStep step) {
+        HostSteps.silence(step, _ -> true, host -> step.world.topology.rackOf(host).equals(step.node().id));
+        step.onNodes(SimNode::powerOff, SimNode::powerOn);
     }
 
     private static void freezeHost(RunningStep step) {

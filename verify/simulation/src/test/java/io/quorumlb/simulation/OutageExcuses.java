@@ -66,7 +66,7 @@ final class OutageExcuses {
                 || (timeline.within(OfNode.TROUBLED.of(node), FAILOVER_MAX) && node.ovs.isFilling())
                 || ((connection.socket().isEmpty() || !connection.isTcp()) && node.ovs.losesReports())
                 || startedEmptyWithoutQuorum(node)
-                || !world.lan.reachesRouter(node.id)
+                || !world.lan.reachesClients(node.id)
                 || connection
                         .socket()
                         .filter(socket -> !world.reaches(node, socket.host()))

@@ -45,6 +45,9 @@ final class PacketCorpus {
             if (SimTopology.networkAt(departure.port()).isEmpty()) {
                 return Optional.empty();
             }
+            if (packet.isTunnelled() && world.lan.receiver(departure).isPresent()) {
+                return Optional.empty();
+            }
             if (packet.isTunnelled()) {
                 return Optional.of(new Destination(
                         packet.address(Field.TUN_DST), packet.destinationPort(), mac, Forwarding.TUNNEL));

@@ -129,7 +129,7 @@ class PathModelTest {
     /** Returns the number of small replies from n2's gateway address, and the largest size. */
     private List<Integer> echo() {
         var burst = new EchoBurst(
-                SimTopology.own(n1.id, LINK),
+                world.topology.own(n1.id, LINK),
                 SimTopology.gateway(n2.id, LINK),
                 SimTopology.ownMac(n2.id, LINK),
                 100,

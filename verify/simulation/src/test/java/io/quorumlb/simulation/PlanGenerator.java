@@ -42,7 +42,9 @@ final class PlanGenerator {
     private static Set<Trait> drawTraits(long seed, Profile profile, int nodes) {
         Set<Trait> traits = new TreeSet<>(profile.traits());
         for (Trait trait : Trait.values()) {
-            boolean drawn = new SeededRandom(seed).fork(trait.name()).percent(trait.percent)
+            // A routed segment has only two modes.
+            int percent = trait == Trait.TUNNEL && traits.contains(Trait.ROUTED) ? 45 : trait.percent;
+            boolean drawn = new SeededRandom(seed).fork(trait.name()).percent(percent)
                     && !profile.excludedTraits().contains(trait)
                     && (trait != Trait.WITNESS || nodes <= WorldSettings.VOTERS_MAX);
             if (drawn && traits.add(trait) && !Trait.areCompatible(traits)) {

@@ -17,6 +17,7 @@ enum Profile {
     RETRIES,
     PRIMARY,
     TUNNELS,
+    ROUTED,
     POWER_LOSS,
     WEIGHTS,
     CHECKS,
@@ -46,6 +47,7 @@ enum Profile {
             case DISTANT -> List.of(Trait.DISTANT);
             case PRIMARY -> List.of(Trait.SINGLE_PRIMARY);
             case TUNNELS -> List.of(Trait.TUNNEL, Trait.SPARE_POOL, Trait.OVERFLOW);
+            case ROUTED -> List.of(Trait.ROUTED);
             case POWER_LOSS -> List.of(Trait.SLOW_DISKS);
             case WEIGHTS -> List.of(Trait.REPORTED_WEIGHTS);
             case CHECKS -> List.of(Trait.NO_PROBES);
@@ -61,7 +63,7 @@ enum Profile {
 
     /** Returns the traits that its worlds never have. */
     List<Trait> excludedTraits() {
-        List<Trait> otherModes = List.of(Trait.DEDICATED, Trait.DIRECT, Trait.TUNNEL, Trait.MODE_CHANGES);
+        List<Trait> otherModes = List.of(Trait.DEDICATED, Trait.ROUTED, Trait.DIRECT, Trait.TUNNEL, Trait.MODE_CHANGES);
         return switch (this) {
             case DEFAULTS, DISTANT -> otherModes;
             case RETRIES ->
@@ -84,14 +86,14 @@ enum Profile {
             case API -> List.of("api-burst", "service");
             case LOAD -> List.of("balance", "limit");
             case DNS -> List.of("dns-record", "dns-server");
-            case ANY, DEFAULTS, DISTANT, TUNNELS, WITNESS, LARGE, NODE_MEMBERS, WEBHOOKS -> List.of();
+            case ANY, DEFAULTS, DISTANT, TUNNELS, ROUTED, WITNESS, LARGE, NODE_MEMBERS, WEBHOOKS -> List.of();
         };
     }
 
     /** Returns the least that its runs must check. */
     List<Minimum> minimums() {
         Minimum own = switch (this) {
-            case ANY, DEFAULTS, WITNESS, LARGE, NODE_MEMBERS, UPGRADE -> new PerRun(Measure.FAILOVERS, 0.3);
+            case ANY, DEFAULTS, ROUTED, WITNESS, LARGE, NODE_MEMBERS, UPGRADE -> new PerRun(Measure.FAILOVERS, 0.3);
             case CONNECTIONS -> new PerRun(Measure.OUTLIVED_SLOT, 5);
             case DISTANT -> new PerRun(Measure.SLOW_HANDSHAKES, 10);
             case RETRIES -> new PerRun(Measure.RETRIED_HANDSHAKES, 1);

@@ -114,7 +114,7 @@ final class RetriedHandshake {
             connection.socketOfTrial(from, departure).ifPresent(socket -> onTrial(from, socket));
         } else if (header.acknowledgement() == connection.clientSequence()
                 && connection.reachesClient(departure)
-                && world.lan.reachesRouter(from.id)) {
+                && world.lan.reachesClients(from.id)) {
             Socket socket = offers.get(new Offer(from.id, header.sequence()));
             if (header.flags() == (RST | ACK) && acceptedHost.isEmpty()) {
                 onRefused();
@@ -225,7 +225,7 @@ final class RetriedHandshake {
                 && connection
                         .socket()
                         .flatMap(socket ->
-                                new SimRoutes(world).neighbour(world.topology.segmentOf(socket.host()), socket.peer()))
+                                new SimRoutes(world).fromHost(socket.host(), socket.peer(), socket.peerPort()))
                         .equals(Optional.of(node));
     }
 }

@@ -10,9 +10,9 @@ import java.util.function.BiPredicate;
 
 /** A fault of the network that all nodes share; see {@link Invariant#SHARED_FAULTS_END_NO_CONNECTION}. */
 final class SharedOutage {
-    /** {@code traffic} spares a separate cluster network. The flat network has none. */
+    /** {@code traffic} spares a separate cluster network. The flat network has none. {@code spine} cuts every rack off. */
     static final Parameter NETWORKS =
-            new Parameter("networks", world -> world.network().flat() ? List.of("all") : List.of("all", "traffic"));
+            new Parameter("networks", world -> world.has(Trait.ROUTED) ? List.of("all", "spine") : world.network().flat() ? List.of("all") : List.of("all", "traffic"));
 
     /** The time for which the nodes' ports are down. The servers' ports return at the end of the step, or with them. */
     static final Parameter SECONDS = Parameter.of("seconds", List.of(4, 8, 15, 40));
@@ -45,8 +45,12 @@ final class SharedOutage {
     private static Runnable cutNodes(RunningStep step) {
         World world = step.world;
         List<Runnable> repairs = new ArrayList<>();
-        for (SimNode node : world.forwarders()) {
-            world.topology.networks().forEach(network -> repairs.add(world.lan.detach(node.id, network)));
+        if (step.word(0).equals("spine")) {
+            world.nodes().forEach(node -> repairs.add(world.racks.cut(node.id)));
+        } else {
+            for (SimNode node : world.forwarders()) {
+                world.topology.networks().forEach(network -> repairs.add(world.lan.detach(node.id, network)));
+            }
         }
         if (step.word(0).equals("all")) {
             BiPredicate<NodeId, NodeId> links = (from, to) -> !from.equals(to);

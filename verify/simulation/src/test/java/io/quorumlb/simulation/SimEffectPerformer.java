@@ -82,7 +82,7 @@ final class SimEffectPerformer {
                         nodes,
                         incarnation,
                         topology.attachment(topology.uplink()),
-                        new TreeMap<>(Map.of(IpFamily.IPV4, topology.router())),
+                        new TreeMap<>(Map.of(IpFamily.IPV4, topology.router(self))),
                         segments)
                 .withBgp(!world.settings.network().ownedVip())
                 .withMembership(ClusterMembership.configured(addresses)
@@ -175,7 +175,7 @@ final class SimEffectPerformer {
                 // The model's kernel knows everybody at once, and its network speaks IPv4.
             }
             case NodeEffect.Announce(var vips, var _) -> announce(!vips.isEmpty());
-            case NodeEffect.KeepAnnounced _, NodeEffect.RestoreAnnounced _ -> announce(node.announced());
+            case NodeEffect.KeepAnnounced _, NodeEffect.RestoreAnnounced _ -> announce(node.hasRouteLease());
             case NodeEffect.Withdraw _ -> announce(false);
             case NodeEffect.LogEvent _ -> {
                 // In the transcript.
@@ -270,7 +270,8 @@ final class SimEffectPerformer {
     private Optional<MacAddress> peerMac(NeighbourRequest request) {
         String network = request.interfaceName();
         return world.forwarders().stream()
-                .filter(peer -> SimTopology.own(peer.id, network).equals(request.target())
+                .filter(peer -> !world.topology.hasRacks()
+                        && world.topology.own(peer.id, network).equals(request.target())
                         && (peer.running() || peer.ovs.forwards())
                         && peer.ovs.carriesOwnTraffic(network)
                         && world.lan.connected(node.id, peer.id)
@@ -292,7 +293,7 @@ final class SimEffectPerformer {
                         && world.lan.echoes(
                                 echo.interfaceName(), echo.from(), echo.to(), check.source(), check.target()))
                 .orElseGet(() -> world.topology.segments().stream()
-                        .filter(segment -> SimTopology.own(other.id, segment).equals(check.target()))
+                        .filter(segment -> world.topology.own(other.id, segment).equals(check.target()))
                         .anyMatch(segment ->
                                 node.ovs.carriesOwnTraffic(segment) && other.ovs.carriesOwnTraffic(segment)));
         boolean answers = carried
@@ -342,7 +343,7 @@ final class SimEffectPerformer {
         SortedMap<String, SharedLinkView> shared = new TreeMap<>();
         SimTopology topology = world.topology;
         for (String network : topology.networks()) {
-            SortedSet<IpAddress> addresses = new TreeSet<>(List.of(SimTopology.own(node.id, network)));
+            SortedSet<IpAddress> addresses = new TreeSet<>(List.of(world.topology.own(node.id, network)));
             if (SimTopology.number(node.id) <= world.settings.network().nodeHosts()) {
                 addresses.add(topology.key(SimTopology.number(node.id)).address());
             }
@@ -350,7 +351,7 @@ final class SimEffectPerformer {
             interfaces.put(network, own);
             SortedMap<IpAddress, MacAddress> known = new TreeMap<>();
             if (network.equals(topology.uplink()) && world.lan.reachesRouter(node.id)) {
-                known.put(topology.router(), SimTopology.ROUTER_MAC);
+                known.put(topology.router(node.id), topology.routerMac(node.id));
             }
             for (int host = 1; host <= WorldSettings.HOSTS_MAX; host++) {
                 if (topology.segmentOf(host).equals(network) && !topology.isRouted(host)) {

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /**
  * The Ethernet links between the switches, and the ARP cache of their clients. On a flat network the nodes' own
  * messages use the same link, so a cut of both the Raft log and gossip also stops frames between those nodes. The
- * clients reach every node.
+ * clients reach every node. In a routed segment a frame gets no further than its rack, unless the router takes it.
  */
 final class SimLan {
     private static final Duration DELAY = Duration.ofMillis(1);
@@ -92,6 +92,17 @@ final class SimLan {
 
     boolean reachesRouter(NodeId node) {
         return !withoutRouter.contains(node) && isAttached(node, world.topology.uplink());
+    }
+
+    boolean reachesClients(NodeId node) {
+        return reachesRouter(node) && world.racks.reachesSpine(node);
+    }
+
+    /** Returns true for a frame whose MAC address leads nowhere from a node's rack. */
+    private boolean isStray(SimNode from, Verdict.Departure frame) {
+        return world.topology.hasRacks()
+                && SimTopology.networkAt(frame.port()).isPresent()
+                && !frame.packet().destinationMac().equals(world.topology.routerMac(from.id));
     }
 
     private boolean passes(SimNode from, SimNode to, int port) {
@@ -208,7 +219,7 @@ final class SimLan {
     }
 
     boolean answers(SimNode node, String network, IpAddress vip) {
-        return node.takeover.answers(network, vip) || switchAnswers(node, network, vip);
+        return !world.topology.hasRacks() && (node.takeover.answers(network, vip) || switchAnswers(node, network, vip));
     }
 
     boolean switchAnswers(SimNode node, String network, IpAddress vip) {
@@ -225,12 +236,31 @@ final class SimLan {
     /** Returns true if the switch at an echo probe's MAC address replies to it. */
     boolean echoes(String network, MacAddress from, MacAddress to, IpAddress source, IpAddress target) {
         int port = SimTopology.port(network);
+        if (world.topology.hasRacks()) {
+            return nodeAt(port, from)
+                    .filter(sender -> to.equals(world.topology.routerMac(sender.id)))
+                    .flatMap(sender -> new SimRoutes(world).fromRack(sender.id, target, 0))
+                    .filter(via -> echoesThrough(via, source, target))
+                    .isPresent();
+        }
         Packet request = Packet.icmp(port, from, to, source, target, ECHO_REQUEST);
         return nodeAt(port, to)
                 .filter(node -> node.ovs.forwards()
                         && isAttached(node.id, port)
                         && node.ovs.trace(request) instanceof Verdict.Sent sent
                         && sent.first().packet().destination().equals(source))
+                .isPresent();
+    }
+
+    /** Returns true if an echo request that the routers bring to a node gets a reply, from that node or through a tunnel. */
+    boolean echoesThrough(SimNode via, IpAddress source, IpAddress target) {
+        String network = world.topology.uplink();
+        Packet request = Packet.icmp(
+                SimTopology.port(network), world.topology.routerMac(via.id), SimTopology.ownMac(via.id, network), source, target, ECHO_REQUEST);
+        return forward(via, request, _ -> new SimulatedConntrack())
+                .filter(reply -> reply.packet().destination().equals(source))
+                .flatMap(reply -> nodeAt(reply.port(), reply.packet().sourceMac()))
+                .filter(responder -> responder.ovs.forwards())
                 .isPresent();
     }
 
@@ -252,18 +282,15 @@ final class SimLan {
                     .findFirst()
                     .orElse(sent.first());
             Optional<SimNode> peer = nextSwitch(departure);
+            if (isStray(node, departure) || (peer.isPresent() && !passes(node, peer.get(), departure.port()))) {
+                return Optional.empty();
+            }
             if (peer.isEmpty()) {
                 return Optional.of(departure);
             }
-            if (!passes(node, peer.get(), departure.port())) {
-                return Optional.empty();
-            }
             node = peer.get();
             // A departure does not keep the TCP flags.
-            next = departure
-                    .packet()
-                    .with(Field.IN_PORT, departure.port())
-                    .with(Field.TCP_FLAGS, packet.get(Field.TCP_FLAGS));
+            next = arriving(node, departure).with(Field.TCP_FLAGS, packet.get(Field.TCP_FLAGS));
         }
         return Optional.empty();
     }
@@ -291,6 +318,9 @@ final class SimLan {
         for (Verdict.Departure departure : sent.departures()) {
             Optional<SimNode> peer = nextSwitch(departure);
             boolean relayed = departure.packet().get(Field.IP_TTL) == RELAYED_TTL;
+            if (isStray(node, departure)) {
+                continue;
+            }
             if (departure.packet().isCopy()) {
                 sendCopy(node, departure);
             } else if (peer.isEmpty()) {
@@ -298,7 +328,7 @@ final class SimLan {
             } else if (hops > 0
                     && passes(node, peer.get(), departure.port())
                     && (!relayed || world.mischief.sourceNat.relays())) {
-                Verdict next = peer.get().ovs.forward(arriving(departure).with(Field.TCP_FLAGS, flags));
+                Verdict next = peer.get().ovs.forward(arriving(peer.get(), departure).with(Field.TCP_FLAGS, flags));
                 if (!relayed || next instanceof Verdict.Sent) {
                     onPass.accept(peer.get());
                     passOn(peer.get(), next, flags, hops - 1, onPass, ends);
@@ -312,6 +342,9 @@ final class SimLan {
     /** Delivers a copy or a packet of source NAT that a controller has sent. */
     void send(SimNode from, Verdict.Departure frame) {
         Packet packet = frame.packet();
+        if (isStray(from, frame)) {
+            return;
+        }
         if (packet.isCopy()) {
             sendCopy(from, frame);
         } else if (survives(from, portOf(world.topology.uplink(), packet.destinationMac()))) {
@@ -333,19 +366,34 @@ final class SimLan {
                                 copy.packet().source(),
                                 copy.packet().sourcePort(),
                                 copy.packet().destinationMac()));
-        nodeAt(copy.port(), copy.packet().destinationMac())
+        receiver(copy)
                 .filter(to -> passes(from, to, copy.port()) && world.mischief.delivers(copy.packet()))
                 .filter(to -> survives(from, SimPorts.of(to.id)))
-                .ifPresent(to -> world.scheduler.after(COPY_DELAY, () -> to.ovs.receiveCopy(arriving(copy))));
+                .ifPresent(to -> world.scheduler.after(COPY_DELAY, () -> to.ovs.receiveCopy(arriving(to, copy))));
     }
 
-    private static Packet arriving(Verdict.Departure departure) {
-        return departure.packet().with(Field.IN_PORT, departure.port());
+    private Packet arriving(SimNode at, Verdict.Departure departure) {
+        Packet packet = departure.packet().with(Field.IN_PORT, departure.port());
+        return world.topology.hasRacks()
+                ? packet.with(Field.ETH_SRC, world.topology.routerMac(at.id).value())
+                        .with(Field.ETH_DST, SimTopology.ownMac(at.id, world.topology.uplink()).value())
+                : packet;
+    }
+
+    /** Returns the node to which a frame is addressed: by its MAC address, or between racks by its tunnel's. */
+    Optional<SimNode> receiver(Verdict.Departure frame) {
+        Packet packet = frame.packet();
+        if (!world.topology.hasRacks()) {
+            return nodeAt(frame.port(), packet.destinationMac());
+        }
+        return world.forwarders().stream()
+                .filter(node -> packet.isTunnelled() && world.topology.clusterAddress(node.id).equals(packet.address(Field.TUN_DST)))
+                .findFirst();
     }
 
     /** Returns the node whose switch receives a packet; empty if a host does. Only the faults of hosts cut a server off. */
     Optional<SimNode> nextSwitch(Verdict.Departure departure) {
-        return nodeAt(departure.port(), departure.packet().destinationMac())
+        return receiver(departure)
                 .filter(node -> !node.ovs.deliversToHost(departure.packet()))
                 .filter(node -> !isForServer(node, departure.packet()));
     }

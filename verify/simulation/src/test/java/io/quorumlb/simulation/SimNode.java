@@ -388,8 +388,13 @@ final class SimNode {
                 && ovs.soundFor().compareTo(SETTLED) > 0;
     }
 
-    /** Returns true if its routes are announced: the supervisor keeps them for a while after the controller's last word. */
+    /** Returns true if it announces a VIP, and the watchdog has not demoted that route. */
     boolean announced() {
+        return hasRouteLease() && !bird.hasOnlySources();
+    }
+
+    /** Returns true if it has routes, which the watchdog keeps for a while after the controller's last renewal. */
+    boolean hasRouteLease() {
         return routes && world.scheduler.nowNanos() - routesConfirmedAt <= ROUTES_KEPT.toNanos();
     }
 

@@ -81,10 +81,11 @@ final class SimPathProbes {
         Port server = world.ports.of(host);
         return world.ports.passes(own, server, SimPorts.SMALL)
                 && new SimRoutes(world)
-                        .neighbour(world.topology.segmentOf(host), check.source())
+                        .fromHost(host, check.source(), 0)
                         .filter(via -> via.ovs.forwards()
                                 && world.reaches(via, host)
                                 && world.lan.connected(via.id, node.id)
+                                && (via == node || !world.topology.hasRacks() || world.lan.echoesThrough(via, check.target().address(), check.source()))
                                 && world.ports.passes(server, SimPorts.of(via.id), SimPorts.SMALL)
                                 && world.ports.passes(SimPorts.of(via.id), own, SimPorts.SMALL))
                         .isPresent();
@@ -133,17 +134,27 @@ final class SimPathProbes {
         if (!node.ovs.carriesOwnTraffic(network)) {
             return Optional.empty();
         }
-        if (burst.target().equals(world.topology.router())) {
+        if (burst.target().equals(world.topology.router(node.id))) {
             return Optional.of(Port.ROUTER).filter(_ -> world.lan.reachesRouter(node.id));
+        }
+        if (world.topology.hasRacks() && !burst.mac().equals(world.topology.routerMac(node.id))) {
+            return Optional.empty();
         }
         return IntStream.rangeClosed(1, WorldSettings.HOSTS_MAX)
                 .filter(host -> world.topology.key(host).address().equals(burst.target()) && world.reaches(node, host))
                 .mapToObj(world.ports::of)
                 .findFirst()
-                .or(() -> world.lan
-                        .nodeAt(SimTopology.port(network), burst.mac())
+                .or(() -> addressee(network, burst)
                         .filter(peer -> replies(peer, network, request.mac(), burst))
                         .map(peer -> SimPorts.of(peer.id)));
+    }
+
+    private Optional<SimNode> addressee(String network, EchoBurst burst) {
+        return world.topology.hasRacks()
+                ? world.forwarders().stream()
+                        .filter(peer -> List.of(world.topology.own(peer.id, network), SimTopology.gateway(peer.id, network)).contains(burst.target()))
+                        .findFirst()
+                : world.lan.nodeAt(SimTopology.port(network), burst.mac());
     }
 
     /** A peer's host replies for its own address, and its switch for a gateway address. */
@@ -151,7 +162,7 @@ final class SimPathProbes {
         if (!world.lan.connected(node.id, peer.id) || !world.lan.connected(peer.id, node.id)) {
             return false;
         }
-        if (burst.target().equals(SimTopology.own(peer.id, network))) {
+        if (burst.target().equals(world.topology.own(peer.id, network))) {
             return (peer.running() || peer.ovs.forwards()) && peer.ovs.carriesOwnTraffic(network);
         }
         return world.lan.echoes(network, from, burst.mac(), burst.source(), burst.target());

@@ -1,5 +1,8 @@
 package io.quorumlb.simulation;
 
+import java.util.function.ToIntFunction;
+import java.util.function.Predicate;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import java.time.Duration;
 import java.util.Comparator;
@@ -10,6 +13,9 @@ import java.util.Optional;
 final class SimRoutes {
     /** The time that a BGP session needs to return after BFD has ended it. */
     private static final Duration SESSION_SETUP = Duration.ofSeconds(1);
+
+    /** The spine and the other rack's router each have an AS number. */
+    private static final int HOPS_TO_OTHER_RACK = 2;
 
     private final World world;
 
@@ -22,17 +28,40 @@ final class SimRoutes {
         if (world.settings.network().ownedVip()) {
             return neighbour(world.topology.uplink(), vip).stream().toList();
         }
-        List<SimNode> routes = world.forwarders().stream()
-                .filter(node -> node.bird.advertises(vip) && node.ovs.hasForwardedFor(SESSION_SETUP))
-                .toList();
-        // The watchdog prepends the AS path of a node whose controller is silent.
-        List<SimNode> preferred = routes.stream().filter(SimNode::announced).toList();
-        return preferred.isEmpty() ? routes : preferred;
+        return shortest(vip, world.racks::reachesSpine, _ -> 0);
     }
 
-    /** Returns the node that ECMP chooses for a flow. Only the flows of a route that comes or goes move. */
+    /** Returns the node that ECMP chooses for a flow. */
     Optional<SimNode> towards(IpAddress vip, int flowHash) {
-        return towards(vip).stream()
+        return choose(towards(vip), flowHash);
+    }
+
+    /** Returns the node to which a host sends a flow's packets for a gateway or source address. */
+    Optional<SimNode> fromHost(int host, IpAddress address, int flowHash) {
+        return world.topology.hasRacks()
+                ? fromRack(world.topology.rackOf(host), address, flowHash)
+                : neighbour(world.topology.segmentOf(host), address);
+    }
+
+    /** Returns the node to which a rack's router sends a flow's packets. */
+    Optional<SimNode> fromRack(NodeId rack, IpAddress address, int flowHash) {
+        return choose(
+                shortest(address, node -> world.racks.connects(rack, node), node -> node.equals(rack) ? 0 : HOPS_TO_OTHER_RACK),
+                flowHash);
+    }
+
+    private List<SimNode> shortest(IpAddress address, Predicate<NodeId> reachable, ToIntFunction<NodeId> hops) {
+        List<SimNode> routes = world.forwarders().stream()
+                .filter(node -> reachable.test(node.id) && node.bird.advertises(address) && node.ovs.hasForwardedFor(SESSION_SETUP))
+                .toList();
+        ToIntFunction<SimNode> length = node -> hops.applyAsInt(node.id) + node.bird.prepends(address);
+        int shortest = routes.stream().mapToInt(length).min().orElse(0);
+        return routes.stream().filter(node -> length.applyAsInt(node) == shortest).toList();
+    }
+
+    /** Only the flows of a route that comes or goes move. */
+    private static Optional<SimNode> choose(List<SimNode> routes, int flowHash) {
+        return routes.stream()
                 .max(Comparator.comparingInt(
                         node -> new SeededRandom(flowHash * 8L + SimTopology.number(node.id)).below(1 << 20)));
     }

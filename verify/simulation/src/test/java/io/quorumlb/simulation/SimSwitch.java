@@ -412,6 +412,7 @@ final class SimSwitch {
     private boolean reaches(Packet packet) {
         return !world.settings.network().flat()
                 || packet.inPort() == SimVipProbe.PORT.number()
+                || (packet.isTunnelled() && packet.address(Field.TUN_DST).equals(world.topology.clusterAddress(node.id)))
                 || redirected.contains(packet.destination())
                 || redirected.contains(packet.address(Field.ARP_TPA));
     }
@@ -523,7 +524,7 @@ final class SimSwitch {
         int port = SimTopology.port(segment);
         int internal = SimTopology.internal(segment);
         var mac = SimTopology.ownMac(node.id, segment);
-        var own = SimTopology.own(node.id, segment);
+        var own = world.topology.own(node.id, segment);
         var there = world.topology.key(world.topology.hostIn(segment)).ipv4().orElseThrow();
         Packet out =
                 Packet.tcp(internal, mac, world.hosts.mac(world.topology.hostIn(segment)), own, 40_000, there, 8080);
@@ -587,6 +588,10 @@ final class SimSwitch {
         touched = true;
         foreign.clear();
         model.stop();
+        if (world.topology.hasRacks()) {
+            // The watchdog does that, or the host's end. A spare route to an empty switch would beat the peers' backups.
+            node.bird.withdraw();
+        }
         world.faults.record();
     }
 

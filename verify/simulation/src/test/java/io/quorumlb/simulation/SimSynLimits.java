@@ -90,7 +90,7 @@ final class SimSynLimits {
         if (!isLimited(host) || !response.hostResponded() || !usesTcp(monitor.check())) {
             return response;
         }
-        Optional<Rule> stopped = count(host, SimTopology.own(node, world.topology.segmentOf(host)));
+        Optional<Rule> stopped = count(host, world.topology.own(node, world.topology.segmentOf(host)));
         if (stopped.isEmpty()) {
             return response;
         }

@@ -41,7 +41,8 @@ import java.util.stream.IntStream;
 
 /**
  * The names and addresses of a simulated cluster with the pool web and one listener. With dedicated links there are an
- * uplink and the segments p2 and p3. On a flat network p2 is the only link, and the hosts share it with the switches.
+ * uplink and the segments p2 and p3. On a flat network p2 is the only link, and the hosts share it with the switches. If
+ * p2 is routed, each node has a rack with the subnet 10.60.N.0/24, and the members are spread over the racks.
  */
 final class SimTopology {
     static final String POOL = "web";
@@ -58,6 +59,7 @@ final class SimTopology {
     /** The number of nodes whose addresses fit between those of the hosts and VIPs. Further nodes need a /22. */
     private static final int LOW_NODES = 9;
 
+    private static final long RACK_ROUTER_MACS = 0x0200_0000_ab00L;
     private static final int SYN = 0x02;
     private static final String UPLINK = "uplink";
     private static final List<String> NETWORKS = List.of(UPLINK, "p2", "p3");
@@ -73,8 +75,7 @@ final class SimTopology {
         this.plan = settings.network();
         this.segments = plan.flat() ? List.of("p2") : List.of("p2", "p3");
         this.keys = IntStream.rangeClosed(1, WorldSettings.HOSTS_MAX)
-                .mapToObj(host ->
-                        new MemberKey(address(isRouted(host) ? "p3" : segmentOf(host), 100 + host), MEMBER_PORT))
+                .mapToObj(host -> new MemberKey(hasRacks() ? inRack(rackOf(host), 100 + host) : address(isRouted(host) ? "p3" : segmentOf(host), 100 + host), MEMBER_PORT))
                 .toList();
         this.vip = vip(0);
     }
@@ -135,7 +136,43 @@ final class SimTopology {
         return new Attachment("x-" + network, network, plan.flat());
     }
 
-    /** Returns the router on the uplink. */
+    /** Returns true if the only segment is routed, so that the nodes have no common link. */
+    boolean hasRacks() {
+        return settings.has(Trait.ROUTED);
+    }
+
+    boolean isInRoutedPrefix(IpAddress address) {
+        return hasRacks() && prefix(uplink()).contains(address);
+    }
+
+    private IpPrefix prefix(String segment) {
+        return new IpPrefix(address(segment, 0), settings.nodes() <= LOW_NODES ? 24 : 22);
+    }
+
+    /** Returns the node in whose rack a host stands. */
+    NodeId rackOf(int host) {
+        return new NodeId("n" + (1 + (host - 1) % settings.nodes()));
+    }
+
+    private static Ipv4Address inRack(NodeId rack, int host) {
+        return Ipv4Address.parse("10.60.%d.%d".formatted(number(rack), host));
+    }
+
+    /** Returns a node's next hop. */
+    Ipv4Address router(NodeId node) {
+        return hasRacks() ? inRack(node, 1) : router();
+    }
+
+    MacAddress routerMac(NodeId node) {
+        return hasRacks() ? new MacAddress(RACK_ROUTER_MACS + number(node)) : ROUTER_MAC;
+    }
+
+    /** Returns true if a node's frame is addressed to that node's router. */
+    boolean isForRouter(Packet frame) {
+        return frame.destinationMac().equals(hasRacks() ? new MacAddress(RACK_ROUTER_MACS + (frame.sourceMac().value() & 0xff)) : ROUTER_MAC);
+    }
+
+    /** Returns the router on a common uplink. */
     Ipv4Address router() {
         return address(uplink(), 1);
     }
@@ -161,7 +198,7 @@ final class SimTopology {
 
     /** Returns true if the host is behind the router. */
     boolean isRouted(int host) {
-        return plan.routedHosts() && host % 2 == 1;
+        return hasRacks() || (plan.routedHosts() && host % 2 == 1);
     }
 
     MemberKey key(int host) {
@@ -181,7 +218,10 @@ final class SimTopology {
     }
 
     /** Returns the node's own address on a network. */
-    static Ipv4Address own(NodeId node, String network) {
+    Ipv4Address own(NodeId node, String network) {
+        if (hasRacks()) {
+            return inRack(node, 11);
+        }
         return number(node) <= LOW_NODES ? address(network, 10 + number(node)) : address(network, 256 + number(node));
     }
 
@@ -225,7 +265,7 @@ final class SimTopology {
         ports.put(ClientRateTag.SEND_PORT, new SwitchPort(96, ClientRateTag.SEND_PORT, new MacAddress(96)));
         ports.put(ClientRateTag.RETURN_PORT, new SwitchPort(97, ClientRateTag.RETURN_PORT, new MacAddress(97)));
         ports.put(LeaseUpdate.SWITCH_PORT, new SwitchPort(95, LeaseUpdate.SWITCH_PORT, new MacAddress(95)));
-        if (plan.hasTunnels()) {
+        if (plan.hasTunnels() || hasRacks()) {
             ports.put(TunnelType.VXLAN.port(), new SwitchPort(98, TunnelType.VXLAN.port(), new MacAddress(98)));
         }
         return ports;
@@ -253,7 +293,7 @@ final class SimTopology {
 
     /** Returns the SYN of a client behind the router, as it arrives at a node. */
     Packet syn(NodeId node, Ipv4Address client, int clientPort, IpAddress to, int port) {
-        return Packet.tcp(port(uplink()), ROUTER_MAC, ownMac(node, uplink()), client, clientPort, to, port)
+        return Packet.tcp(port(uplink()), routerMac(node), ownMac(node, uplink()), client, clientPort, to, port)
                 .with(Field.TCP_FLAGS, SYN);
     }
 
@@ -348,7 +388,10 @@ final class SimTopology {
         SortedMap<NodeId, IpAddress> gateways = new TreeMap<>();
         nodes(settings.forwarders()).forEach(node -> gateways.put(node, gateway(node, name)));
         var network =
-                new Segment.Network(new IpPrefix(address(name, 0), settings.nodes() <= LOW_NODES ? 24 : 22), gateways);
+                new Segment.Network(prefix(name), gateways);
+        if (hasRacks()) {
+            return new Segment(0, name, List.of(network)).withRouted(true);
+        }
         return new Segment(0, name, List.of(plan.flat() ? network.withRouter(Optional.of(router())) : network));
     }
 

@@ -62,7 +62,7 @@ final class SimVipProbe {
                 .filter(out ->
                         isForMember(out.packet()) && out.packet().destination().equals(vip.address()))
                 .filter(out -> world.lan.nextSwitch(out).isEmpty())
-                .flatMap(this::reply)
+                .flatMap(world.topology.hasRacks() ? this::routedReply : this::reply)
                 .filter(back -> back.port() == PORT.number()
                         && back.packet().source().equals(vip.standIn())
                         && back.packet().destination().equals(host))
@@ -72,9 +72,30 @@ final class SimVipProbe {
     private boolean isForMember(Packet packet) {
         boolean routed =
                 world.topology.isRouted(SimTopology.host(target.key().ipv4().orElseThrow()));
-        return packet.destinationMac().equals(routed ? SimTopology.ROUTER_MAC : member)
+        return packet.destinationMac().equals(routed ? world.topology.routerMac(node.id) : member)
                 && (!packet.isTunnelled()
                         || packet.address(Field.TUN_DST).equals(target.key().address()));
+    }
+
+    /** The reply follows the best route to the probe's source, whose node may have to relay it. */
+    private Optional<Verdict.Departure> routedReply(Verdict.Departure request) {
+        Packet sent = request.packet();
+        int host = SimTopology.host(target.key().ipv4().orElseThrow());
+        return new SimRoutes(world)
+                .fromHost(host, sent.source(), (int) target.number())
+                .filter(via -> world.reaches(via, host))
+                .flatMap(via -> world.lan.forward(
+                        via,
+                        Packet.tcp(
+                                        request.port(),
+                                        world.topology.routerMac(via.id),
+                                        SimTopology.ownMac(via.id, world.topology.uplink()),
+                                        sent.destination(),
+                                        sent.destinationPort(),
+                                        sent.source(),
+                                        SOURCE_PORT)
+                                .with(Field.TCP_FLAGS, SYN_ACK),
+                        at -> at.equals(node.id) ? conntrack : new SimulatedConntrack()));
     }
 
     /** The member replies to a node that answers ARP for the probe's source, which may have to relay the reply. */

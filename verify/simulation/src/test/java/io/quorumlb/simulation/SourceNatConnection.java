@@ -135,7 +135,7 @@ final class SourceNatConnection {
             return;
         }
         TcpHeader header = departure.packet().tcpHeader();
-        if (!clientReset && connection.reachesClient(departure) && world.lan.reachesRouter(from.id)) {
+        if (!clientReset && connection.reachesClient(departure) && world.lan.reachesClients(from.id)) {
             if (!header.has(RST)) {
                 probed = true;
                 script.respond(true, () -> {

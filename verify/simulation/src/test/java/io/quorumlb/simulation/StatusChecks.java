@@ -118,9 +118,9 @@ final class StatusChecks {
                         .or(() -> world.forwarders().stream()
                                 .filter(node -> !isOwned(listener)
                                         && expected(observer, node)
-                                        && !node.bird.advertises(listener.vip()))
+                                        && (!node.bird.advertises(listener.vip()) || node.bird.isBackup(listener.vip())))
                                 .findFirst()
-                                .map(node -> "the router has no route through " + node.id));
+                                .map(node -> "the router has no normal route through " + node.id));
             // The router keeps sending to a former owner until another node announces the VIP.
             case DEGRADED ->
                 unreachable(listener)
@@ -131,7 +131,7 @@ final class StatusChecks {
             case DOWN ->
                 world.nodes().stream()
                         .filter(node -> checksDown
-                                && observable(observer, node)
+                                && observable(observer, node) && world.racks.reachesSpine(node.id)
                                 && reaches(
                                         node,
                                         listener,

@@ -119,7 +119,7 @@ final class SteadyClients {
     /** Both ends acknowledge a probe, and accept a reset with the exact sequence number. */
     private void onControllerPacket(SimNode from, Verdict.Departure departure) {
         for (ClientConnection connection : open) {
-            boolean toClient = connection.reachesClient(departure) && world.lan.reachesRouter(from.id);
+            boolean toClient = connection.reachesClient(departure) && world.lan.reachesClients(from.id);
             if (toClient || (connection.reachesMember(departure) && world.reaches(from, connection.host()))) {
                 TcpHeader header = departure.packet().tcpHeader();
                 if (!header.has(RST)) {

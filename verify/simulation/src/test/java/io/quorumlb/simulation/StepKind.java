@@ -56,7 +56,7 @@ record StepKind(
     }
 
     static List<StepKind> all() {
-        return Stream.concat(groups().stream(), Stream.of(PathExpectations.ALL, JumboSteps.ALL))
+        return Stream.concat(groups().stream(), Stream.of(ClientExpectations.ALL, PathExpectations.ALL, JumboSteps.ALL))
                 .flatMap(List::stream)
                 .toList();
     }

@@ -10,6 +10,8 @@ enum Trait {
     DEDICATED(25),
     /** BGP on the shared link. */
     BGP(15),
+    /** A routed segment: one rack per node, with its own router and some of the members. */
+    ROUTED(15),
     /** The last node is a witness. */
     WITNESS(40),
     /** At the start n2 leads. Otherwise n1 does, which also owns the VIP. */
@@ -115,6 +117,7 @@ enum Trait {
     List<Trait> excludes() {
         return switch (this) {
             case BGP -> List.of(DEDICATED);
+            case ROUTED -> List.of(DEDICATED, BGP, OLD_NODES, DIRECT, ROUTED_MEMBERS, THEN_PARTITION, THEN_ADDRESS_CONFLICT);
             case DIRECT -> List.of(NAT);
             case TUNNEL -> List.of(NAT, DIRECT);
             case ROUTED_MEMBERS -> List.of(DEDICATED, DIRECT);

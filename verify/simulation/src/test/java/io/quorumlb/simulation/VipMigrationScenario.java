@@ -97,7 +97,7 @@ final class VipMigrationScenario {
     private void talk(Connection connection, int flags) {
         Packet request = Packet.tcp(
                         SimTopology.port(world.topology.uplink()),
-                        SimTopology.ROUTER_MAC,
+                        world.topology.routerMac(connection.by.id),
                         SimTopology.ownMac(connection.by.id, world.topology.uplink()),
                         Ipv4Address.parse("10.50.0.1"),
                         30_000 + connection.client,

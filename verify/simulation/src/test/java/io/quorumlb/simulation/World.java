@@ -32,6 +32,7 @@ final class World {
     final SimTopology topology;
     final SimDns dns = new SimDns();
     final SimLan lan = new SimLan(this);
+    final SimRacks racks = new SimRacks(this);
     final Scheduler scheduler = new Scheduler();
     final Timeline timeline = new Timeline(scheduler);
     final FaultRecorder faults = new FaultRecorder(this);

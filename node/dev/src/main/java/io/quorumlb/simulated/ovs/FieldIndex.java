@@ -15,7 +15,10 @@ final class FieldIndex {
     /** The TCP sequence and acknowledgement numbers, which no flow can match. */
     static final int SEQUENCES = ENCAPSULATED + Encapsulation.WORDS;
 
-    static final int WORDS = SEQUENCES + 1;
+    /** The source and destination MAC addresses of the frame inside a tunnel. */
+    static final int INNER_MACS = SEQUENCES + 1;
+
+    static final int WORDS = INNER_MACS + 2;
 
     private FieldIndex() {}
 

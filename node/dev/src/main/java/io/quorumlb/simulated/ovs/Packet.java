@@ -347,6 +347,24 @@ public final class Packet {
                 .collect(Collectors.joining(",", "packet(", ")"));
     }
 
+    /** Returns the packet with its MAC addresses saved, before a tunnel's take their place. */
+    Packet enteringTunnel() {
+        long[] copy = words.clone();
+        copy[FieldIndex.INNER_MACS] = get(Field.ETH_SRC);
+        copy[FieldIndex.INNER_MACS + 1] = get(Field.ETH_DST);
+        return new Packet(copy);
+    }
+
+    /** Returns the packet with its saved MAC addresses; unchanged if no simulated switch has sent it. */
+    Packet leavingTunnel() {
+        if (words[FieldIndex.INNER_MACS] == 0) {
+            return this;
+        }
+        Packet inner = with(Field.ETH_SRC, words[FieldIndex.INNER_MACS]).with(Field.ETH_DST, words[FieldIndex.INNER_MACS + 1]);
+        Arrays.fill(inner.words, FieldIndex.INNER_MACS, FieldIndex.WORDS, 0);
+        return inner;
+    }
+
     /** Returns true if the packet is inside a tunnel. The tunnel fields then hold its outer addresses. */
     public boolean isTunnelled() {
         return get(Field.TUN_DST) != 0;

@@ -75,8 +75,7 @@ final class SimulatedConnectionTable implements ConnectionTable {
         for (ConnectionEntry entry : entries) {
             var copy = new CopyFrame(replication.tag(), kind, entry);
             for (Replication.Peer peer : replication.receivers()) {
-                model.transmit(new Verdict.Departure(
-                        peer.port(), Packet.copy(Ports.controller(), peer.local(), peer.remote(), copy)));
+                model.execute(Packet.copy(Ports.controller(), peer.local(), peer.remote(), copy), peer.output());
             }
         }
     }

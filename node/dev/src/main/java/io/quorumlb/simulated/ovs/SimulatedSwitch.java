@@ -438,7 +438,7 @@ public final class SimulatedSwitch implements Datapath {
         sourceNat.clients().announce(pools);
     }
 
-    void transmit(Verdict.Departure frame) {
+    private void transmit(Verdict.Departure frame) {
         packetsOut.merge(frame.port(), 1L, Long::sum);
         network.accept(frame);
     }
@@ -449,7 +449,7 @@ public final class SimulatedSwitch implements Datapath {
                 again -> classifier().forward(again, traffic, Optional.of(conntrack), _ -> {});
         Verdict verdict = new SimulatedRateLoop(ports, flows)
                 .follow(packet, classifier().execute(packet, actions, traffic, conntrack));
-        if (leaseGate.follow(verdict, flows) instanceof Verdict.Sent sent) {
+        if (new SimulatedTunnels(ports, flows).depart(leaseGate.follow(verdict, flows)) instanceof Verdict.Sent sent) {
             for (Verdict.Departure departure : sent.departures()) {
                 transmit(new Verdict.Departure(
                         departure.port(), departure.packet().with(Field.TCP_FLAGS, packet.get(Field.TCP_FLAGS))));

@@ -37,11 +37,12 @@ record SimulatedTunnels(Map<String, SwitchPort> ports, Function<Packet, Verdict>
         }
         Verdict.Departure passed = wrap(packet, sent.first());
         return tunnel != null && isPort(ProbeNetwork.INTERFACE, passed.port())
-                ? depart(flows.apply(passed.packet().with(Field.IN_PORT, tunnel.number())))
+                ? depart(flows.apply(passed.packet().leavingTunnel().with(Field.IN_PORT, tunnel.number())))
                 : new Verdict.Sent(List.of(passed), sent.path());
     }
 
-    private Verdict depart(Verdict verdict) {
+    /** Gives the packets that leave through a tunnel port their outer headers. */
+    Verdict depart(Verdict verdict) {
         if (!(verdict instanceof Verdict.Sent sent)
                 || sent.departures().stream()
                         .noneMatch(departure -> departure.packet().isTunnelled())) {
@@ -57,11 +58,11 @@ record SimulatedTunnels(Map<String, SwitchPort> ports, Function<Packet, Verdict>
                         inner.with(Field.TUN_ID, 0).with(Field.TUN_SRC, 0).with(Field.TUN_DST, 0)));
             } else if (host != null
                     && outerFlows.apply(outer(inner, host.number(), HOST)) instanceof Verdict.Sent routed) {
-                departures.add(wrap(inner, routed.first()));
+                departures.add(wrap(inner.enteringTunnel(), routed.first()));
             }
         }
         return departures.isEmpty()
-                ? new Verdict.Dropped(sent.path().getLast().table(), Verdict.Cause.PORT, sent.path())
+                ? new Verdict.Dropped(sent.path().isEmpty() ? 0 : sent.path().getLast().table(), Verdict.Cause.PORT, sent.path())
                 : new Verdict.Sent(departures, sent.path());
     }
 
