@@ -104,7 +104,7 @@ class NodeAddTest {
     }
 
     @Test
-    void nodeInsideASegmentJoinsWithoutInterfaceOptions() throws Exception {
+    void nodeInsideASegmentOrOfARoutedOneJoinsWithoutInterfaceOptions() throws Exception {
         Path ca = directory.resolve("ca");
         CommandResult.line("ca init --ca " + ca).endsWith(ExitCode.SUCCESS);
         Segment lan = Segment.newBuilder()
@@ -137,6 +137,16 @@ class NodeAddTest {
         CommandResult replaced = CommandResult.at(node, "node replace n3 --address 192.0.2.13 --ca " + ca)
                 .endsWith(ExitCode.SUCCESS);
         assertTrue(Pattern.compile("lbnode join \\S+\n").matcher(replaced.err()).find(), replaced::toString);
+
+        Segment fabric = lan.toBuilder().setRouted(true).build();
+        node.answers("ListSegments", ListSegmentsResponse.newBuilder().addSegments(fabric).build());
+        CommandResult routed = CommandResult.at(node, "node add n5 --address 10.5.0.11 --ca " + ca)
+                .endsWith(ExitCode.SUCCESS);
+        command = Pattern.compile("lbnode join 192.0.2.11/(\\S+)\n").matcher(routed.err());
+        assertTrue(command.find(), routed::toString);
+        request = (OfferJoinRequest) node.requests().getLast();
+        offer = new JoinToken(command.group(1)).decrypt(request.getLocked().toByteArray());
+        assertEquals(fabric, JoinOffer.parseFrom(offer).getSegment());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl.node;
 
+import java.util.List;
 import com.google.protobuf.ByteString;
 import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.lbctl.ca.NodeCredentials;
@@ -96,13 +97,15 @@ final class JoinInvitation {
                         witness ? "" : options(node, shared)));
     }
 
-    /** Returns the segment that contains a node's address. Only a shared interface can carry both. */
+    /** Returns the segment that contains a node's address, or else a routed one. Only a shared interface can carry both. */
     private Optional<Segment> segmentOf(String address) {
         IpAddress own = IpAddress.parse(address);
-        return session.read(ObjectPages.segments()).getSegmentsList().stream()
+        List<Segment> segments = session.read(ObjectPages.segments()).getSegmentsList();
+        return segments.stream()
                 .filter(segment -> !segment.getPrefix().isEmpty()
                         && InterfacePrefix.parse(segment.getPrefix()).contains(own))
-                .findFirst();
+                .findFirst()
+                .or(() -> segments.stream().filter(Segment::getRouted).findFirst());
     }
 
     /** Returns the options that the operator must fill in. */
@@ -110,7 +113,7 @@ final class JoinInvitation {
         if (shared.isEmpty()) {
             return " " + NETWORK_OPTIONS;
         }
-        if (shared.get().getGatewaysList().stream()
+        if (shared.get().getRouted() || shared.get().getGatewaysList().stream()
                 .anyMatch(gateway -> gateway.getNode().equals(node))) {
             return "";
         }

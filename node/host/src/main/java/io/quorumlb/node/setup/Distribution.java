@@ -53,6 +53,20 @@ public enum Distribution {
         };
     }
 
+    /** Returns the instruction for installing BIRD, as part of an error message. */
+    public String birdInstallation() {
+        return switch (this) {
+            case DEBIAN -> "run 'apt install bird2'";
+            case RED_HAT -> "enable EPEL, run 'dnf install bird'";
+            case OTHER -> "install version 2";
+        };
+    }
+
+    /** Returns the file that bird.service loads. */
+    public Path birdFile() {
+        return Path.of(this == DEBIAN ? "/etc/bird/bird.conf" : "/etc/bird.conf");
+    }
+
     /** Returns the file that nftables.service loads. */
     public Path nftablesFile() {
         return Path.of(this == RED_HAT ? "/etc/sysconfig/nftables.conf" : "/etc/nftables.conf");

@@ -35,6 +35,15 @@ public record Systemctl(String program) {
         }
     }
 
+    /**
+     * Reloads the unit if it runs.
+     *
+     * @throws IOException as for {@link #reload}
+     */
+    public void reloadIfRunning(String unit) throws IOException {
+        run(List.of("try-reload-or-restart", unit));
+    }
+
     /** Makes systemd read the unit files again. */
     void reloadUnitFiles() throws IOException {
         run(List.of("daemon-reload"));

@@ -17,13 +17,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A new cluster on a flat network, derived from the arguments of {@code lbnode init} and the first host's interface.
+ * A new cluster on a flat or routed network, derived from the arguments of {@code lbnode init} and the first host's interface.
  *
  * @param nodes the node addresses in the order given; the first is this host
  * @param link this host's interface
- * @param segment the network, with each node's unused addresses as its gateways
+ * @param segment the network, with each node's gateway addresses
  */
 record ClusterPlan(SequencedMap<NodeId, Ipv4Address> nodes, FlatLink link, Segment segment) {
+    static final String ROUTED_HINT =
+            "For nodes in different subnets, start the cluster with --routed PREFIX in place of --unused";
     private static final String SEGMENT = "lan";
     private static final int NODES_MAX = 5;
 
@@ -42,7 +44,7 @@ record ClusterPlan(SequencedMap<NodeId, Ipv4Address> nodes, FlatLink link, Segme
         FlatLink link = FlatLink.of(host, self).orElseThrow(() -> wrongHost(nodes, host));
         IpPrefix subnet = link.subnet(self)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "--nodes: %s has no subnet of length 8..30 on %s, so no other host can share it; networks without ARP, as in most clouds, are not supported"
+                        "--nodes: %s has no subnet of length 8..30 on %s, so no other host can share it; if the routers speak BGP, use --routed PREFIX; networks without ARP or BGP, as in most clouds, are not supported"
                                 .formatted(self, link)));
         nodes.values().forEach(address -> requireHostAddress("--nodes", address, subnet, link));
         List<Segment.Network> networks = new ArrayList<>();
@@ -66,6 +68,21 @@ record ClusterPlan(SequencedMap<NodeId, Ipv4Address> nodes, FlatLink link, Segme
             networks.add(new Segment.Network(prefix, gateways).withRouter(router));
         }
         return new ClusterPlan(nodes, link, new Segment(0, SEGMENT, networks));
+    }
+
+    /**
+     * Plans a cluster whose nodes may be in different subnets.
+     *
+     * @throws IllegalArgumentException if the arguments do not fit each other or this host
+     */
+    static ClusterPlan routed(SequencedMap<NodeId, Ipv4Address> nodes, List<IpPrefix> prefixes, HostFacts host) {
+        FlatLink link = FlatLink.of(host, nodes.firstEntry().getValue()).orElseThrow(() -> wrongHost(nodes, host));
+        var plan = new ClusterPlan(nodes, link, RoutedAddresses.segment(prefixes, nodes.keySet()));
+        plan.peers().stream().filter(host.addresses()::contains).findFirst().ifPresent(peer -> {
+            throw new IllegalArgumentException(
+                    "--nodes: %s is this host too; each node needs its own host".formatted(peer));
+        });
+        return plan;
     }
 
     /** Parses {@code [ID=]ADDRESS,...}. A node without an ID is named after its position: n1, n2 and so on. */
@@ -123,8 +140,13 @@ record ClusterPlan(SequencedMap<NodeId, Ipv4Address> nodes, FlatLink link, Segme
     static void requireHostAddress(String flag, IpAddress address, IpPrefix subnet, FlatLink link) {
         if (!subnet.contains(address)) {
             throw new IllegalArgumentException(
-                    "%s: %s is outside %s, the subnet of %s; all nodes and their unused addresses must be in one subnet, except a --witness"
-                            .formatted(flag, address, subnet, link.name()));
+                    "%s: %s is outside %s, the subnet of %s; all nodes and their unused addresses must be in one subnet, except a --witness%s"
+                            .formatted(
+                                    flag,
+                                    address,
+                                    subnet,
+                                    link.name(),
+                                    flag.equals(InitFlag.UNUSED) ? "" : ". " + ROUTED_HINT));
         }
         boolean broadcast = address instanceof Ipv4Address(int bits) && (~bits << subnet.length()) == 0;
         if (broadcast || address.equals(subnet.network())) {
@@ -139,7 +161,7 @@ record ClusterPlan(SequencedMap<NodeId, Ipv4Address> nodes, FlatLink link, Segme
         if (witness.addTo(nodes).size() > NODES_MAX) {
             problem =
                     "a cluster has at most %d voters, and --nodes already lists %d".formatted(NODES_MAX, nodes.size());
-        } else if (unused(segment).contains(witness.address())) {
+        } else if (!segment.routed() && unused(segment).contains(witness.address())) {
             problem = "%s is in --unused too; give the address of the witness's host".formatted(witness.address());
         } else if (host.addresses().contains(witness.address())) {
             problem = "%s is an address of this host; the witness needs a host that fails independently"

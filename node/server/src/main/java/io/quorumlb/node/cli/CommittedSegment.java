@@ -1,5 +1,6 @@
 package io.quorumlb.node.cli;
 
+import java.util.function.Function;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.net.IpAddress;
@@ -14,21 +15,25 @@ import io.quorumlb.proto.v1.WriteOptions;
 import java.io.IOException;
 import java.util.List;
 
-/** Reads and changes the flat network's segment through a node that has just started, and retries while it catches up. */
+/** Reads and changes the network's segment through a node that has just started, and retries while it catches up. */
 record CommittedSegment(FlatNode node, ClusterWait waiting) {
     Segment read() throws IOException, InterruptedException {
         return ModelCodec.fromWire(waiting.retry(this::list).getSegments(0));
     }
 
-    /** Commits the addresses as the node's gateways, unless it has some. */
-    void addGateways(List<IpAddress> addresses) throws IOException, InterruptedException {
+    /**
+     * Commits the node's gateway addresses, unless it has some.
+     *
+     * @param addresses chooses them for the current segment, again if another write came first
+     */
+    void addGateways(Function<Segment, List<IpAddress>> addresses) throws IOException, InterruptedException {
         // The admission of a node causes an election, which can fail a write or hide its outcome.
         var _ = waiting.retry(() -> {
             ListSegmentsResponse listed = list();
             var changed = listed.getSegments(0).toBuilder();
             if (changed.getGatewaysList().stream()
                     .noneMatch(gateway -> gateway.getNode().equals(self()))) {
-                addresses.forEach(address ->
+                addresses.apply(ModelCodec.fromWire(listed.getSegments(0))).forEach(address ->
                         changed.addGateways(Gateway.newBuilder().setNode(self()).setAddress(address.toString())));
             }
             return node.api()

@@ -1,5 +1,7 @@
 package io.quorumlb.node.cli;
 
+import io.quorumlb.net.IpFamily;
+import java.util.SequencedMap;
 import com.google.protobuf.ByteString;
 import io.quorumlb.ca.Validity;
 import io.quorumlb.consensus.model.NodeId;
@@ -32,7 +34,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Starts a cluster on a flat network, on its first host: creates the CA, configures and starts the node, and invites
+ * Starts a cluster on a flat or routed network, on its first host: creates the CA, configures and starts the node, and invites
  * the other hosts. A repeated command continues, and prints a new token for the hosts that have not joined.
  */
 final class FlatInit {
@@ -42,6 +44,7 @@ final class FlatInit {
     private final Map<InitFlag, List<String>> given;
     private final List<IpAddress> unused;
     private final Optional<WitnessOption> witness;
+    private final RoutedOptions routed;
     private final HostAuthority authority;
 
     FlatInit(
@@ -49,7 +52,9 @@ final class FlatInit {
             Path file,
             Map<InitFlag, List<String>> given,
             List<IpAddress> unused,
-            Optional<WitnessOption> witness) {
+            Optional<WitnessOption> witness,
+            RoutedOptions routed) {
+        this.routed = routed;
         this.witness = witness;
         this.environment = environment;
         this.out = environment.out();
@@ -59,17 +64,22 @@ final class FlatInit {
         this.authority = HostAuthority.beside(file);
     }
 
-    /** Returns true if the arguments ask for a flat network, or continue the command that configured one. */
+    /** Returns true if the arguments ask for a flat or routed network, or continue the command that configured one. */
     boolean applies() {
         boolean dedicated = given.containsKey(InitFlag.UPLINK) || given.containsKey(InitFlag.SEGMENT);
         if (dedicated && !unused.isEmpty()) {
             throw new IllegalArgumentException(
                     "--unused is for hosts with one interface, and cannot be combined with --uplink or --segment");
         }
+        if (dedicated || !unused.isEmpty()) {
+            routed.requireAbsent();
+        }
         boolean bareAddresses =
                 given.getOrDefault(InitFlag.NODES, List.of()).stream().anyMatch(nodes -> !nodes.contains("="));
         return !dedicated
                 && (!unused.isEmpty()
+                        || !routed.prefixes().isEmpty()
+                        || routed.nodeAs().isPresent()
                         || bareAddresses
                         || FlatNode.existing(environment, file).isPresent());
     }
@@ -108,13 +118,14 @@ final class FlatInit {
     }
 
     private FlatNode create() throws IOException {
-        ClusterPlan plan = ClusterPlan.of(
-                value(InitFlag.NODES, ClusterPlan::parseNodes)
-                        .orElseThrow(() -> new IllegalArgumentException(
-                                "--nodes ADDRESS,... is missing: the addresses of all hosts, this one first")),
-                unused,
-                value(InitFlag.NEXT_HOP, InitAnswers::nextHops).orElseGet(TreeMap::new),
-                environment.host().get());
+        SequencedMap<NodeId, Ipv4Address> forwarders = value(InitFlag.NODES, ClusterPlan::parseNodes)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "--nodes ADDRESS,... is missing: the addresses of all hosts, this one first"));
+        SortedMap<IpFamily, IpAddress> routers =
+                value(InitFlag.NEXT_HOP, InitAnswers::nextHops).orElseGet(TreeMap::new);
+        ClusterPlan plan = routed.prefixes().isEmpty()
+                ? ClusterPlan.of(forwarders, unused, routers, environment.host().get())
+                : ClusterPlan.routed(forwarders, routed.prefixes(), environment.host().get());
         if (!value(InitFlag.NODE, NodeId::new).orElse(plan.self()).equals(plan.self())) {
             throw new IllegalArgumentException(
                     "--node: this host is node %s; to name the nodes, write --nodes ID=ADDRESS,..."
@@ -124,6 +135,12 @@ final class FlatInit {
                 new CredentialFiles(value(InitFlag.ACCESS, ValueParsers::path).orElse(InitAnswers.DEFAULT_ACCESS));
         witness.ifPresent(it -> plan.requireRoomFor(it, environment.host().get()));
         SortedMap<NodeId, Ipv4Address> nodes = withWitness(plan.nodes());
+        Optional<RoutedUplink> uplink = Optional.empty();
+        if (plan.segment().routed()) {
+            RoutedAddresses.requireNoHosts(plan.segment(), nodes.values());
+            uplink = Optional.of(
+                    RoutedUplink.of(plan.link(), forwarders.firstEntry().getValue(), plan.segment(), routers, routed));
+        }
         JoinOffer cluster = offer(
                 value(InitFlag.CLUSTER, ValueParsers::name).orElse("lb"),
                 nodes,
@@ -134,9 +151,12 @@ final class FlatInit {
                 file,
                 access.directory(),
                 cluster.toBuilder().setNode(plan.self().value()).build(),
-                plan.link());
+                plan.link(),
+                uplink);
         access.requireWritable();
-        AddressCheck.require(environment, plan.link(), plan.segment(), unused, plan.peers(), List.of());
+        if (uplink.isEmpty()) {
+            AddressCheck.require(environment, plan.link(), plan.segment(), unused, plan.peers(), List.of());
+        }
         for (Ipv4Address peer : Stream.concat(plan.peers().stream(), witness.map(WitnessOption::address).stream())
                 .toList()) {
             if (environment
@@ -156,6 +176,9 @@ final class FlatInit {
         if (!validity.equals(Validity.UNLIMITED)) {
             out.printf("warning: the nodes' certificates expire with this CA, at %s%n", validity.until());
         }
+        if (uplink.isPresent()) {
+            new BirdConfiguration(environment).write(uplink.get(), file);
+        }
         return FlatNode.write(
                 environment,
                 pending,
@@ -165,6 +188,10 @@ final class FlatInit {
 
     private void describe(ClusterPlan plan) {
         for (Segment.Network network : plan.segment().networks()) {
+            if (plan.segment().routed()) {
+                out.printf("The routers must accept the nodes' host routes in %s.%n", network.prefix());
+                continue;
+            }
             out.printf(
                     "%s: subnet %s, %s%n",
                     plan.link().name(),
@@ -206,6 +233,9 @@ final class FlatInit {
                 && value(InitFlag.NEXT_HOP, InitAnswers::nextHops).stream()
                         .flatMap(routers -> routers.values().stream())
                         .allMatch(configuration.uplink().nextHops()::containsValue)
+                && (routed.prefixes().isEmpty()
+                        || segment.map(it -> it.networks().stream().map(Segment.Network::prefix).toList()).stream()
+                                .allMatch(routed.prefixes()::equals))
                 && (unused.isEmpty()
                         || segment.map(ClusterPlan::unused).stream()
                                 .allMatch(unused.stream().sorted().toList()::equals));
@@ -216,7 +246,9 @@ final class FlatInit {
                                     configuration.self(),
                                     configuration.clusterId(),
                                     configuration.nodes(),
-                                    segment.map(it -> " and unused addresses " + ClusterPlan.unused(it))
+                                    segment.map(it -> it.routed()
+                                                    ? " and the routed prefix " + it.prefixes()
+                                                    : " and unused addresses " + ClusterPlan.unused(it))
                                             .orElse(""),
                                     node.startOver()));
         }
@@ -224,7 +256,10 @@ final class FlatInit {
                 "This host is already node %s of cluster %s%s.%n",
                 configuration.self(),
                 configuration.clusterId(),
-                segment.isEmpty() && !unused.isEmpty() ? "; --unused is ignored, see 'lbctl segment list'" : "");
+                segment.isEmpty() && !(unused.isEmpty() && routed.prefixes().isEmpty())
+                        ? "; %s is ignored, see 'lbctl segment list'"
+                                .formatted(unused.isEmpty() ? RoutedOptions.ROUTED : InitFlag.UNUSED)
+                        : "");
         return node;
     }
 
@@ -260,11 +295,22 @@ final class FlatInit {
                                     .build());
         }
         out.printf(
-                "%nWithin %d minutes, run this as root on %s:%n%n  lbnode join %s%s/%s%n%nFor a new token, run 'lbnode init' here again.%n",
+                "%nWithin %d minutes, run this as root on %s:%n%n  lbnode join %s%s/%s%s%n%nFor a new token, run 'lbnode init' here again.%n",
                 TimeUnit.SECONDS.toMinutes(stored.getSeconds()),
                 hosts,
                 configuration.address(),
                 stored.getPort() == JoinClient.PORT ? "" : ":" + stored.getPort(),
-                token);
+                token,
+                segment.routed() ? nodeAsOption() : "");
+    }
+
+    /** Returns the option that gives a joining node the AS number of this one; empty for the default. */
+    private String nodeAsOption() throws IOException {
+        Optional<Long> configured = new BirdConfiguration(environment).nodeAs();
+        return routed.nodeAs()
+                .or(() -> configured)
+                .filter(number -> number != RoutedOptions.DEFAULT_AS)
+                .map(number -> " %s %d".formatted(RoutedOptions.NODE_AS, number))
+                .orElse("");
     }
 }

@@ -1,5 +1,7 @@
 package io.quorumlb.node.cli;
 
+import java.util.Map;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
@@ -21,29 +23,53 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Joins a cluster on a flat network, or any cluster as a witness: checks this host against the offer's segment, then configures and starts the node.
+ * Joins a cluster on a flat or routed network, or any cluster as a witness: checks this host against the offer's segment, then configures and starts the node.
  * A repeated command continues.
  *
  * @param inviter the node that the join command names
  * @param unused this node's unused addresses, if it was added to a running cluster and has inherited none
  */
-record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unused) {
-    /** Configures this host from an offer, and starts it. */
-    ExitCode join(JoinOffer offer, Path file, CredentialFiles access) throws IOException, InterruptedException {
+record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unused, RoutedOptions routed) {
+    /**
+     * Configures this host from an offer, and starts it.
+     *
+     * @param routers those that the operator has named, on a routed network
+     */
+    ExitCode join(JoinOffer offer, Path file, CredentialFiles access, Map<IpFamily, IpAddress> routers) throws IOException, InterruptedException {
         Segment segment = ModelCodec.fromWire(offer.getSegment());
         OfferedNodes nodes = OfferedNodes.of(offer);
+        if (segment.routed()) {
+            return joinRouted(offer, file, access, routers);
+        }
         NodeId self = nodes.self();
         FlatLink link = link(nodes.address(), segment);
         requireValidNow(offer);
-        ConfigurationWizard.PendingFile pending = FlatNode.prepare(environment, file, access.directory(), offer, link);
+        ConfigurationWizard.PendingFile pending = FlatNode.prepare(environment, file, access.directory(), offer, link, Optional.empty());
         if (offer.getBootstrap()) {
-
             AddressCheck.require(
                     environment, link, segment, segment.gateways(self), List.of(), nodes.otherForwarders());
         }
         if (segment.gateways(self).isEmpty()) {
             requireUnused(link, segment);
         }
+        return start(FlatNode.write(environment, pending, access, offer));
+    }
+
+    private ExitCode joinRouted(JoinOffer offer, Path file, CredentialFiles access, Map<IpFamily, IpAddress> routers)
+            throws IOException, InterruptedException {
+        Segment segment = ModelCodec.fromWire(offer.getSegment());
+        if (!unused.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--unused does not apply: this cluster is on a routed network, and assigns the addresses from "
+                            + segment.prefixes());
+        }
+        Ipv4Address address = OfferedNodes.of(offer).address();
+        FlatLink link = link(address);
+        RoutedUplink uplink = RoutedUplink.of(link, address, segment, routers, routed);
+        requireValidNow(offer);
+        ConfigurationWizard.PendingFile pending =
+                FlatNode.prepare(environment, file, access.directory(), offer, link, Optional.of(uplink));
+        new BirdConfiguration(environment).write(uplink, file);
         return start(FlatNode.write(environment, pending, access, offer));
     }
 
@@ -102,8 +128,8 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
             IpPrefix prefix = network.prefix();
             if (!link.addressIn(prefix).flatMap(link::subnet).equals(Optional.of(prefix))) {
                 throw new IOException(
-                        "nothing was changed: the cluster's subnet is %s, but this host has %s; give it an address in that subnet, with the same prefix length, and repeat this command"
-                                .formatted(prefix, link));
+                        "nothing was changed: the cluster's subnet is %s, but this host has %s; give it an address in that subnet, with the same prefix length, and repeat this command. %s"
+                                .formatted(prefix, link, ClusterPlan.ROUTED_HINT));
             }
         }
         return link;
@@ -164,15 +190,17 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
         return ExitCode.OK;
     }
 
-    /** Gives an added node the unused addresses as its gateways, unless it has some. */
+    /** Gives an added node its gateway addresses, unless it has some. */
     private void ensureGateways(FlatNode node, ClusterWait wait) throws IOException, InterruptedException {
         NodeId self = node.configuration().self();
         var committed = new CommittedSegment(node, wait);
         Optional<Segment> pending = node.pendingSegment();
         Segment segment = pending.isPresent() ? pending.get() : committed.read();
-        if (segment.gateways(self).isEmpty()) {
+        if (segment.gateways(self).isEmpty() && segment.routed()) {
+            committed.addGateways(RoutedAddresses::next);
+        } else if (segment.gateways(self).isEmpty()) {
             requireUnused(link(node.configuration().address(), segment), segment);
-            committed.addGateways(unused);
+            committed.addGateways(_ -> unused);
         } else if (!segment.gateways(self).containsAll(unused)) {
             environment.out().printf("warning: --unused is ignored; node %s has %s%n", self, segment.gateways(self));
         }

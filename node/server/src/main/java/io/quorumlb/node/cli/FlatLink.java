@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The interface through which this host is attached to a flat network.
+ * The interface through which this host is attached to a flat or routed network.
  *
  * @param name the interface
  * @param addresses the host's addresses on it
@@ -67,14 +67,32 @@ record FlatLink(String name, List<InterfacePrefix> addresses, List<Route> routes
 
     /** Returns the router of the preferred default route, or else of the widest other route, that serves a subnet. */
     Optional<IpAddress> router(IpPrefix subnet) {
+        return routers(subnet.family())
+                .filter(router -> subnet.contains(router) || isLinkLocal(router))
+                .findFirst();
+    }
+
+    /** Returns the routers of an address family, that of the preferred default route first. */
+    Stream<IpAddress> routers(IpFamily family) {
         return routes.stream()
                 .sorted(Comparator.comparingInt(
                                 (Route route) -> route.destination().length())
                         .thenComparing(Route::metric, Integer::compareUnsigned))
                 .flatMap(route -> route.gateway().stream())
-                .filter(router -> router.family() == subnet.family())
-                .filter(router -> subnet.contains(router) || (router.family() == IpFamily.IPV6 && !router.routable()))
-                .findFirst();
+                .filter(router -> router.family() == family);
+    }
+
+    /** Returns true if the address is another host's on this link. Unlike a segment, the link may be a /31. */
+    boolean isNeighbour(IpAddress address) {
+        return addresses.stream().noneMatch(own -> own.address().equals(address))
+                && (isLinkLocal(address)
+                        || subnet(address).isPresent()
+                        || addresses.stream().anyMatch(own -> own.contains(address))
+                        || routers(address.family()).anyMatch(address::equals));
+    }
+
+    static boolean isLinkLocal(IpAddress router) {
+        return router.family() == IpFamily.IPV6 && !router.routable();
     }
 
     /** Returns the name and the addresses, for messages. */

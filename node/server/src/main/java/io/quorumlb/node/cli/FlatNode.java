@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A host that is configured as a node on a flat network, or as a witness. {@code init} and {@code join} both end with one. */
+/** A host that is configured as a node on a flat or routed network, or as a witness. {@code init} and {@code join} both end with one. */
 record FlatNode(Environment environment, Path file, NodeConfiguration configuration) {
     /** Returns the node that an earlier command configured; empty if the file is missing or of another kind. */
     static Optional<FlatNode> existing(Environment environment, Path file) {
@@ -43,21 +43,24 @@ record FlatNode(Environment environment, Path file, NodeConfiguration configurat
                 .findFirst();
     }
 
-    /** Returns the name of the segment that describes the flat network. */
+    /** Returns the name of the segment that describes the network. */
     String segmentName() {
         return segmentOfUplink(configuration).orElseThrow();
     }
 
-    /** Checks that this host can be the node of an offer, and returns its configuration without writing anything. */
+    /**
+     * Checks that this host can be the node of an offer, and returns its configuration without writing anything.
+     *
+     * @param routed present if the offer's segment is routed
+     */
     static ConfigurationWizard.PendingFile prepare(
-            Environment environment, Path file, Path access, JoinOffer offer, FlatLink link) throws IOException {
+            Environment environment, Path file, Path access, JoinOffer offer, FlatLink link, Optional<RoutedUplink> routed) throws IOException {
         Segment segment = ModelCodec.fromWire(offer.getSegment());
         OfferedNodes nodes = OfferedNodes.of(offer);
         SortedMap<IpFamily, IpAddress> routers = new TreeMap<>();
         segment.networks().forEach(it -> it.router().ifPresent(router -> routers.put(router.family(), router)));
-        ConfigurationWizard.PendingFile pending = ConfigurationWizard.prepare(
-                file,
-                ConfigurationTemplate.shared(
+        routed.ifPresent(uplink -> routers.putAll(uplink.routers()));
+        ConfigurationTemplate template = ConfigurationTemplate.shared(
                                 nodes.self(),
                                 offer.getClusterId(),
                                 nodes.addresses(),
@@ -66,7 +69,12 @@ record FlatNode(Environment environment, Path file, NodeConfiguration configurat
                                 routers,
                                 access,
                                 environment.host().get().joining(offer).kernelDatapath())
-                        .withWitnesses(nodes.witnesses()));
+                        .withWitnesses(nodes.witnesses());
+        ConfigurationWizard.PendingFile pending =
+                ConfigurationWizard.prepare(file, routed.isPresent() ? template.withBgp() : template);
+        if (routed.isPresent()) {
+            new BirdConfiguration(environment).requireInstalled();
+        }
         Optional<String> obstacle = environment.control().obstacle(new SharedLink(segment.name(), link.name()));
         if (obstacle.isPresent()) {
             throw new IOException("nothing was changed: " + obstacle.get());

@@ -17,7 +17,7 @@ enum InitFlag {
             "--nodes",
             "ID=ADDRESS,...",
             "All nodes, with the addresses at which they reach each other",
-            "With --unused, the IDs are optional (n1, n2, ...) and this host comes first."),
+            "With --unused or --routed, the IDs are optional (n1, n2, ...) and this host comes first."),
     UPLINK(
             "--uplink",
             "INTERFACE=ADDRESS/LENGTH,...",

@@ -1,5 +1,7 @@
 package io.quorumlb.node.cli;
 
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.config.ValueParsers;
@@ -25,7 +27,7 @@ import picocli.CommandLine.Spec;
         name = "join",
         description = {
             "Join a cluster with the token that 'lbnode init' or 'lbctl node add' has printed.",
-            "Fetches the node's ID, certificate and peers from the cluster and writes FILE. On a flat network it also"
+            "Fetches the node's ID, certificate and peers from the cluster and writes FILE. On a flat or routed network it also"
                     + " starts the node and waits for the cluster; run it again to continue after an error. With"
                     + " dedicated interfaces it takes the options of 'lbnode init'."
         },
@@ -69,6 +71,9 @@ final class JoinCommand implements NodeCommand {
                     + " API socket in DIR.")
     private Optional<Path> home = Optional.empty();
 
+    @Option(names = RoutedOptions.NODE_AS, paramLabel = "NUMBER", description = RoutedOptions.NODE_AS_HELP)
+    private Optional<String> nodeAs = Optional.empty();
+
     @Override
     public ExitCode run(Environment environment) throws IOException, InterruptedException {
         if (!target.contains("/")) {
@@ -78,8 +83,9 @@ final class JoinCommand implements NodeCommand {
         int slash = target.lastIndexOf('/');
         var token = new JoinToken(target.substring(slash + 1));
         var inviter = JoinClient.of(target.substring(0, slash));
-        var flat = new FlatJoin(environment, inviter, InitFlag.unused(unused));
         Map<InitFlag, List<String>> given = InitFlag.given(spec);
+        RoutedOptions routed = RoutedOptions.parse(Optional.empty(), nodeAs);
+        var flat = new FlatJoin(environment, inviter, InitFlag.unused(unused), routed);
         boolean dedicated = given.containsKey(InitFlag.UPLINK) || given.containsKey(InitFlag.SEGMENT);
         home = home.map(directory -> directory.toAbsolutePath().normalize());
         home.ifPresent(directory -> {
@@ -105,23 +111,38 @@ final class JoinCommand implements NodeCommand {
                             : "--directory applies only to a witness, and node %s forwards traffic"
                                     .formatted(offer.getNode()));
         }
+        boolean ownRouter = !witness && offer.getSegment().getRouted();
+        // The command that 'lbnode init' prints for all hosts may have the option, so a witness ignores it.
+        if (nodeAs.isPresent() && !witness && (!ownRouter || dedicated)) {
+            throw new IllegalArgumentException(
+                    "--node-as applies only to a node on a routed network, without --uplink and --segment");
+        }
         if (witness || offer.getBootstrap() || (offer.hasSegment() && !dedicated)) {
             given.keySet().stream()
-                    .filter(flag -> flag != InitFlag.ACCESS)
+                    .filter(flag -> flag != InitFlag.ACCESS && !(ownRouter && flag == InitFlag.NEXT_HOP))
                     .findFirst()
                     .ifPresent(flag -> {
                         throw new IllegalArgumentException("%s does not apply: %s, and the token supplies the settings"
                                 .formatted(
                                         flag.flag(),
-                                        witness ? "this node is a witness" : "this cluster is on a flat network"));
+                                        witness ? "this node is a witness" : "this cluster is on a %s network".formatted(ownRouter ? "routed" : "flat")));
                     });
-            return witness ? flat.joinAsWitness(offer, file, access, home) : flat.join(offer, file, access);
+            return witness ? flat.joinAsWitness(offer, file, access, home) : flat.join(offer, file, access, routers(given));
         }
         if (!unused.isEmpty()) {
             throw new IllegalArgumentException(
                     "--unused applies only to a node whose address is in a segment, without --uplink and --segment");
         }
         return joinDedicated(environment, offer, given, access);
+    }
+
+    private static Map<IpFamily, IpAddress> routers(Map<InitFlag, List<String>> given) {
+        List<String> named = given.get(InitFlag.NEXT_HOP);
+        try {
+            return named == null ? Map.of() : InitAnswers.nextHops(named.getLast());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--next-hop: " + e.getMessage(), e);
+        }
     }
 
     private ExitCode joinDedicated(

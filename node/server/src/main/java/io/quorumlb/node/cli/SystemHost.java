@@ -93,6 +93,9 @@ final class SystemHost implements HostControl {
             }
             var _ = new NetworkSetup(configuration.network(), out).apply();
         }
+        if (configuration.announce().isPresent()) {
+            startBird();
+        }
         try {
             Systemctl.SYSTEM.enableAndStart(List.of("quorumlb-network.service", "quorumlb-node.service"));
         } catch (IOException e) {
@@ -102,5 +105,18 @@ final class SystemHost implements HostControl {
                     e);
         }
         return true;
+    }
+
+    private static void startBird() throws IOException {
+        try {
+            // Debian starts BIRD when it installs it, with an example configuration.
+            Systemctl.SYSTEM.reloadIfRunning("bird.service");
+            Systemctl.SYSTEM.enableAndStart(List.of("bird.service", "quorumlb-watchdog.service"));
+        } catch (IOException e) {
+            throw new IOException(
+                    "BIRD did not start: %s\nSee 'bird -p' and 'journalctl -u bird', then repeat this command."
+                            .formatted(e.getMessage()),
+                    e);
+        }
     }
 }

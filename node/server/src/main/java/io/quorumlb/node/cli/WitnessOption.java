@@ -55,7 +55,8 @@ record WitnessOption(NodeId id, Ipv4Address address) {
                 file.access(),
                 file.kernelDatapath(),
                 new TreeSet<>(List.of(id)),
-                file.home());
+                file.home(),
+                file.bgp());
     }
 
     /** Prints a warning if a new cluster has too few nodes to survive the loss of one. */

@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
  * @param kernelDatapath whether to select the kernel datapath instead of the default
  * @param witnesses those of the nodes that forward nothing
  * @param home the directory of the data and the API socket; empty for the system's directories
+ * @param bgp whether the node announces routes through BIRD
  */
 public record ConfigurationTemplate(
         NodeId self,
@@ -40,7 +41,8 @@ public record ConfigurationTemplate(
         Path access,
         boolean kernelDatapath,
         SortedSet<NodeId> witnesses,
-        Optional<Path> home) {
+        Optional<Path> home,
+        boolean bgp) {
     private static final int COMMENT_COLUMN = 52;
     private static final String DEFAULT_ACCESS = "/etc/quorumlb/access";
 
@@ -62,7 +64,7 @@ public record ConfigurationTemplate(
             SortedMap<IpFamily, IpAddress> nextHops,
             Path access,
             boolean kernelDatapath) {
-        this(self, cluster, nodes, links, nextHops, access, kernelDatapath, new TreeSet<>(), Optional.empty());
+        this(self, cluster, nodes, links, nextHops, access, kernelDatapath, new TreeSet<>(), Optional.empty(), true);
     }
 
     /**
@@ -91,7 +93,7 @@ public record ConfigurationTemplate(
             Path access,
             boolean kernelDatapath) {
         SortedMap<String, Link> links = new TreeMap<>(Map.of(linkName, new Link(interfaceName, new TreeSet<>())));
-        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath);
+        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath, new TreeSet<>(), Optional.empty(), false);
     }
 
     /** Returns the file of a witness. */
@@ -103,12 +105,17 @@ public record ConfigurationTemplate(
             Path access,
             Optional<Path> home) {
         return new ConfigurationTemplate(
-                self, cluster, nodes, new TreeMap<>(), new TreeMap<>(), access, false, witnesses, home);
+                self, cluster, nodes, new TreeMap<>(), new TreeMap<>(), access, false, witnesses, home, false);
     }
 
     /** Returns a copy that lists some of its nodes as witnesses. */
     public ConfigurationTemplate withWitnesses(SortedSet<NodeId> others) {
-        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath, others, home);
+        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath, others, home, bgp);
+    }
+
+    /** Returns a copy with the section {@code announce}. */
+    public ConfigurationTemplate withBgp() {
+        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath, witnesses, home, true);
     }
 
     private boolean applies(ConfigurationField<?> field) {
@@ -177,6 +184,8 @@ public record ConfigurationTemplate(
         });
         if (flat()) {
             values.put(ConfigurationField.UPLINK_LINK, links.firstKey());
+        }
+        if (!bgp) {
             values.keySet().removeIf(field -> field.section().equals("announce"));
         }
         return values;

@@ -76,6 +76,13 @@ final class FlatHost implements HostControl, AutoCloseable {
     /** Whether this host has the openvswitch module. */
     boolean kernelDatapath;
 
+    /** This host's routes. */
+    List<Route> routes = List.of(
+            route("10.0.0.0/8", "192.0.2.2", 0),
+            route("0.0.0.0/0", "192.0.2.3", 200),
+            route("0.0.0.0/0", "192.0.2.1", 100),
+            route("::/0", "fe80::1", 1024));
+
     /** The reason why the interface cannot be shared. */
     Optional<String> obstacle = Optional.empty();
 
@@ -113,11 +120,7 @@ final class FlatHost implements HostControl, AutoCloseable {
         var facts = new HostFacts(
                 "debian",
                 new TreeMap<>(Map.of("docker0", List.of(InterfacePrefix.parse("172.17.0.1/16")), "eth0", addresses)),
-                List.of(
-                        route("10.0.0.0/8", "192.0.2.2", 0),
-                        route("0.0.0.0/0", "192.0.2.3", 200),
-                        route("0.0.0.0/0", "192.0.2.1", 100),
-                        route("::/0", "fe80::1", 1024)),
+                routes,
                 kernelDatapath);
         var output = new ByteArrayOutputStream();
         var print = new PrintStream(output, true, StandardCharsets.UTF_8);
@@ -129,7 +132,7 @@ final class FlatHost implements HostControl, AutoCloseable {
         return new Result(status, output.toString(StandardCharsets.UTF_8));
     }
 
-    private static Route route(String destination, String router, int metric) {
+    static Route route(String destination, String router, int metric) {
         return new Route("eth0", InterfacePrefix.parse(destination), Optional.of(IpAddress.parse(router)), metric);
     }
 

@@ -79,7 +79,7 @@ class FlatStartTest {
         return new FlatHost(network, directory.resolve("h" + network.size()), addresses);
     }
 
-    private static String expect(FlatHost host, String line, int status, String message) {
+    static String expect(FlatHost host, String line, int status, String message) {
         FlatHost.Result result = host.run(line);
         assertTrue(result.output().contains(message), result.output());
         assertEquals(status, result.status(), result.output());
@@ -87,8 +87,8 @@ class FlatStartTest {
     }
 
     /** Runs {@code init} and returns the printed command. */
-    private static String invite(FlatHost host, String line, String hosts) {
-        Matcher join = Pattern.compile("  lbnode (join \\S+)\n")
+    static String invite(FlatHost host, String line, String hosts) {
+        Matcher join = Pattern.compile("  lbnode (join .+)\n")
                 .matcher(expect(host, line, 0, "as root on %s:".formatted(hosts)));
         assertTrue(join.find());
         return join.group(1);
@@ -98,7 +98,7 @@ class FlatStartTest {
         return invite(first, line, "192.0.2.12 and 192.0.2.13");
     }
 
-    private static Segment segment(FlatHost host) throws IOException {
+    static Segment segment(FlatHost host) throws IOException {
         return InitialSegment.pending(host.path("var/lib/quorumlb")).orElseThrow();
     }
 
@@ -150,6 +150,8 @@ class FlatStartTest {
             2001:db8::14 | 2001:db9::14                | 64 | 2001:db9::14 is in no subnet of eth0
             192.0.2.13   | 192.0.2.31                  | 1  | 192.0.2.31 does not answer ARP
             192.0.2.13   | 192.0.3.13                  | 64 | --nodes: 192.0.3.13 is outside 192.0.2.0/24
+            192.0.2.13   | 192.0.3.13                  | 64 | with --routed PREFIX in place of --unused
+            --unused     | --node-as 7 --unused        | 64 | --node-as is for hosts
             192.0.2.13   | 192.0.2.12                  | 64 | --nodes: 192.0.2.12 is listed twice
             192.0.2.11   | 192.0.2.10                  | 64 | this host has none of these addresses
             11,192.0.2.12 | 12,192.0.2.11              | 64 | only on the first host of --nodes, 192.0.2.12

@@ -1,0 +1,114 @@
+package io.quorumlb.node.cli;
+
+import io.quorumlb.disk.DurableFiles;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.node.setup.Distribution;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Writes BIRD's configuration for a node on a routed network: the package's example, filled in for this host. */
+record BirdConfiguration(Environment environment) {
+    private static final Pattern NODE_AS = Pattern.compile("(?m)^define NODE_AS = ([0-9]{1,10});");
+
+    /** The statements of the example that BIRD's own packages install, without white space. */
+    private static final String UNEDITED = "logsyslogall;protocoldevice{}protocoldirect{disabled;ipv4;ipv6;}"
+            + "protocolkernel{ipv4{exportall;};}protocolkernel{ipv6{exportall;};}protocolstatic{ipv4;}";
+
+    /** Fails if the host has no BIRD. */
+    void requireInstalled() throws IOException {
+        if (Stream.of("/usr/sbin/bird", "/usr/bin/bird", "/usr/local/sbin/bird")
+                .noneMatch(program -> Files.exists(environment.resolve(Path.of(program))))) {
+            throw new IOException("nothing was changed: a node on a routed network needs BIRD: %s and repeat this command"
+                    .formatted(Distribution.current().birdInstallation()));
+        }
+    }
+
+    /**
+     * Writes the configuration. If the operator has written one, it stays, and this one goes beside the node's file.
+     *
+     * @param nodeFile the path of node.yaml
+     */
+    void write(RoutedUplink uplink, Path nodeFile) throws IOException {
+        String text = text(uplink);
+        if (List.of("", UNEDITED, statements(text)).contains(statements(read()))) {
+            write(file(), text);
+            environment.out().printf("%s: BGP as AS %d with %s%n", file(), uplink.nodeAs(), uplink.routers().values());
+            return;
+        }
+        Path proposal = nodeFile.toAbsolutePath().resolveSibling("bird.conf");
+        write(proposal, text);
+        environment
+                .out()
+                .printf(
+                        "warning: %s has your own settings and was not changed; merge %s into it, and run 'birdc configure'%n",
+                        file(), proposal);
+    }
+
+    /** Returns the AS number in this host's configuration; empty if it defines none. */
+    Optional<Long> nodeAs() throws IOException {
+        return NODE_AS.matcher(read()).results().findFirst().map(found -> Long.valueOf(found.group(1)));
+    }
+
+    private Path file() {
+        return environment.resolve(Distribution.current().birdFile());
+    }
+
+    private String read() throws IOException {
+        return Files.exists(file()) ? Files.readString(file(), StandardCharsets.ISO_8859_1) : "";
+    }
+
+    private static String statements(String text) {
+        return text.replaceAll("#.*|\\s", "");
+    }
+
+    /** Writes in place, so that the package's file keeps its owner and mode. */
+    private static void write(Path file, String text) throws IOException {
+        if (!Files.exists(file)) {
+            DurableFiles.createDirectories(file.resolveSibling(""));
+            // BIRD reads it again after it has dropped its privileges.
+            Files.setPosixFilePermissions(Files.createFile(file), PosixFilePermissions.fromString("rw-r--r--"));
+        }
+        Files.writeString(file, text);
+        DurableFiles.force(file);
+    }
+
+    /** The routers' AS numbers differ from rack to rack, so the sessions accept any but the node's own. */
+    private static String text(RoutedUplink uplink) throws IOException {
+        String text;
+        try (InputStream example = BirdConfiguration.class.getResourceAsStream("bird.conf")) {
+            text = new String(Objects.requireNonNull(example).readAllBytes(), StandardCharsets.UTF_8);
+        }
+        String device = "interface \"%s\"".formatted(uplink.interfaceName());
+        text = text.replaceFirst("(?s)# Set the addresses.*?\n\n", "# lbnode wrote this file, and never changes it again.\n\n")
+                .replaceFirst("define ROUTER_AS .*\n", "")
+                .replace("as ROUTER_AS;", "external;")
+                .replace("interface \"uplink\"", device);
+        IpAddress router6 = uplink.routers().get(IpFamily.IPV6);
+        if (router6 != null) {
+            text = text.replaceFirst("# For IPv6.*\n", "").replaceAll("(?m)^#(?=define|protocol|  [a-z]|})", "");
+            if (FlatLink.isLinkLocal(router6)) {
+                text = text.replace("local NODE6 as", device + ";\n  local as");
+            }
+        }
+        for (IpFamily family : uplink.routers().keySet()) {
+            String version = family == IpFamily.IPV4 ? "4" : "6";
+            text = define(text, "NODE" + version, String.valueOf(uplink.addresses().get(family)));
+            text = define(text, "ROUTER" + version, String.valueOf(uplink.routers().get(family)));
+        }
+        return define(text, "NODE_AS", Long.toString(uplink.nodeAs()));
+    }
+
+    private static String define(String text, String name, String value) {
+        return text.replaceFirst("(?m)^(define %s = ).*".formatted(name), "$1" + value + ";");
+    }
+}
