@@ -16,8 +16,9 @@ public record SegmentChoice(List<Candidate> segments) {
      * A segment.
      *
      * @param routed the address families for which it has a router
+     * @param ownRouters true for a routed segment, in which each node has its own router
      */
-    public record Candidate(String name, List<InterfacePrefix> prefixes, List<IpFamily> routed) {
+    public record Candidate(String name, List<InterfacePrefix> prefixes, List<IpFamily> routed, boolean ownRouters) {
         private boolean contains(IpAddress address) {
             return prefixes.stream().anyMatch(prefix -> prefix.contains(address));
         }
@@ -74,6 +75,10 @@ public record SegmentChoice(List<Candidate> segments) {
         if (!routed(member).isEmpty()) {
             return "member %s is in no segment, and several segments have a router: select one of %s with the field segment or --segment"
                     .formatted(member, describe(routed(member)));
+        }
+        if (segments.stream().allMatch(Candidate::ownRouters)) {
+            return "routed segment %s has no %s prefix for member %s: add one with 'lbctl segment set', and a gateway for each node"
+                    .formatted(describe(segments), member.family().label(), member);
         }
         return ("member %s is outside %s, and no segment has an %s router: correct the address, or run"
                         + " 'lbctl segment set %s --router ADDRESS'")

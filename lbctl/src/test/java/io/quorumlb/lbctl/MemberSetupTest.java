@@ -1,5 +1,6 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.proto.v1.ListSegmentsResponse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -27,6 +28,10 @@ class MemberSetupTest {
     }
 
     private static CommandResult attempt(Forwarding mode, String options) {
+        return attempt(mode, options, ObjectSamples.segments());
+    }
+
+    private static CommandResult attempt(Forwarding mode, String options, ListSegmentsResponse segments) {
         try (var node = new FakeNode()) {
             node.answers(
                             "ListPools",
@@ -41,7 +46,7 @@ class MemberSetupTest {
                                     .addListeners(listener("192.0.2.52", "shop", ""))
                                     .build())
                     .answers("ListMembers", ListMembersResponse.getDefaultInstance())
-                    .answers("ListSegments", ObjectSamples.segments());
+                    .answers("ListSegments", segments);
             return CommandResult.at(node, "pool member-setup web " + options);
         }
     }
@@ -72,6 +77,16 @@ class MemberSetupTest {
                         + "lo DOWN 192.0.2.50/32 192.0.2.51/32 192.0.2.60/32 ",
                 printed.replaceAll("\\s+", " "));
         assertTrue(script.indexOf("\nsysctl") < script.indexOf("\nip address"), script);
+    }
+
+    @Test
+    void modeThatNeedsALinkIsRejectedInARoutedSegment() {
+        var routed = ObjectSamples.segments().toBuilder();
+        routed.getSegmentsBuilderList().forEach(segment -> segment.setRouted(true));
+        attempt(Forwarding.FORWARDING_SOURCE_NAT, "", routed.build()).endsWith(ExitCode.SUCCESS);
+        CommandResult direct = attempt(Forwarding.FORWARDING_SOURCE_NAT, "--forwarding direct", routed.build())
+                .endsWith(ExitCode.FAILURE);
+        assertTrue(direct.err().contains("is routed, but forwarding direct needs a link"), direct::toString);
     }
 
     @Test

@@ -65,7 +65,7 @@ public final class SegmentInference {
                         .map(network -> InterfacePrefix.parse(network.prefix().toString()))
                         .toList(),
                 Stream.of(IpFamily.values()).filter(segment::hasRouter)
-                        .toList());
+                        .toList(), segment.routed());
     }
 
     private String segmentOf(CreateMember entry) {

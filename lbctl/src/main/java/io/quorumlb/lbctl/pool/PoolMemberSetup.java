@@ -93,6 +93,9 @@ public final class PoolMemberSetup implements SessionCommand {
                     "%s applies only to forwarding direct or tunnel, not to %s: remove it, or add --forwarding direct to prepare a change"
                             .formatted(permanent ? "--permanent" : "--vip", ForwardingText.name(mode.getNumber())));
         }
+        if (mode != Forwarding.FORWARDING_SOURCE_NAT && mode != Forwarding.FORWARDING_TUNNEL) {
+            requireLink(segments(session), mode);
+        }
         List<String> script = switch (mode) {
             case FORWARDING_DIRECT ->
                 permanent
@@ -115,6 +118,15 @@ public final class PoolMemberSetup implements SessionCommand {
                         .build(),
                 (_, page) -> script.forEach(page::line));
         return ExitCode.SUCCESS;
+    }
+
+    private static void requireLink(List<Segment> segments, Forwarding mode) {
+        if (!segments.isEmpty() && segments.stream().allMatch(Segment::getRouted)) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "segment %s is routed, but forwarding %s needs a link to the members: use --forwarding source-nat or tunnel"
+                            .formatted(segments.getFirst().getName(), ForwardingText.name(mode.getNumber())));
+        }
     }
 
     private List<String> tunnelScript(Session session, Tunnel settings) {

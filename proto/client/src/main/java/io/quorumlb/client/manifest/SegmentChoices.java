@@ -27,6 +27,6 @@ final class SegmentChoices {
                         .toList(),
                 Stream.of(IpFamily.values())
                         .filter(family -> NodeAddresses.hasRouter(segment, family))
-                        .toList());
+                        .toList(), segment.getRouted());
     }
 }

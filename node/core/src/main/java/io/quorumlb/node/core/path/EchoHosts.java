@@ -49,7 +49,8 @@ final class EchoHosts {
         this.name = name;
         this.link = link;
         this.segment = step.log().cluster().model().segments().values().stream()
-                .filter(candidate -> LinkTarget.nameOf(candidate.name()).equals(name))
+                // The peers of a routed segment are in other subnets, as they may be on an uplink.
+                .filter(candidate -> !candidate.routed() && LinkTarget.nameOf(candidate.name()).equals(name))
                 .findFirst();
     }
 

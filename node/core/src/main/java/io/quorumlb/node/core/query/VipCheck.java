@@ -49,6 +49,10 @@ public final class VipCheck {
         if (bgp || model.segmentOf(vip).isPresent() || model.foreignVips().contains(vip)) {
             return Optional.empty();
         }
+        if (model.routedSegment().isPresent()) {
+            return Optional.of(
+                    "VIP %s needs BGP, but no node runs BIRD; add the 'announce' section to node.yaml".formatted(vip));
+        }
         String prefixes =
                 model.segments().values().stream().map(Segment::prefixes).collect(Collectors.joining(", "));
         return Optional.of(

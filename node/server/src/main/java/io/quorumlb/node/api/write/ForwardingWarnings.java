@@ -72,8 +72,13 @@ public final class ForwardingWarnings {
                 .distinct()
                 .filter(vip -> before.listenersOn(vip).isEmpty() && after.needsRoute(vip))
                 .forEach(vip -> warnings.add(
-                        "VIP %s is outside every segment, so it needs BGP, but node %s has no 'announce' in node.yaml: choose an unused address inside a segment"
-                                .formatted(vip, self)));
+                        "VIP %s is outside every segment, so it needs BGP, but node %s has no 'announce' in node.yaml: %s"
+                                .formatted(
+                                        vip,
+                                        self,
+                                        after.routedSegment().isPresent()
+                                                ? "add that section"
+                                                : "choose an unused address inside a segment")));
     }
 
     private void findOverflowChanges() {
