@@ -12,13 +12,19 @@ import java.util.List;
  * @param mac the target's MAC address
  * @param small the number of requests that fill the shortest frame
  * @param sizes the IP packet size of each further request, at most the interface's MTU
+ * @param hopLimit the TTL of the requests
  */
-public record EchoBurst(IpAddress source, IpAddress target, MacAddress mac, int small, List<Integer> sizes) {
+public record EchoBurst(IpAddress source, IpAddress target, MacAddress mac, int small, List<Integer> sizes, int hopLimit) {
     /** The time that the replies have. */
     public static final Duration TIMEOUT = Duration.ofMillis(300);
 
     public EchoBurst {
         sizes = List.copyOf(sizes);
+    }
+
+    /** Creates a burst with the usual hop limit. */
+    public EchoBurst(IpAddress source, IpAddress target, MacAddress mac, int small, List<Integer> sizes) {
+        this(source, target, mac, small, sizes, EchoRequest.TTL);
     }
 
     /** The task that a round of bursts belongs to. The rounds of different tasks may overlap. */

@@ -15,8 +15,9 @@ import java.util.Optional;
  * @param sender IP source
  * @param target IP destination, of the same family
  * @param token the identifier and sequence number, which the reply repeats
+ * @param hopLimit the TTL, 1..255
  */
-public record EchoRequest(MacAddress destination, MacAddress source, IpAddress sender, IpAddress target, int token) {
+public record EchoRequest(MacAddress destination, MacAddress source, IpAddress sender, IpAddress target, int token, int hopLimit) {
     private static final int ICMP = 1;
     private static final int ICMPV6 = 58;
     private static final int IPV4_HEADER_BYTES = 20;
@@ -27,7 +28,7 @@ public record EchoRequest(MacAddress destination, MacAddress source, IpAddress s
     /** Fills the shortest Ethernet frame. */
     private static final int MESSAGE_BYTES = 26;
 
-    private static final int TTL = 64;
+    static final int TTL = 64;
     private static final int DONT_FRAGMENT = 0x4000;
 
     /** Checks that both addresses have the same family. */
@@ -36,6 +37,11 @@ public record EchoRequest(MacAddress destination, MacAddress source, IpAddress s
             throw new IllegalArgumentException(
                     "sender %s and target %s have different address families".formatted(sender, target));
         }
+    }
+
+    /** Creates a request with the usual hop limit. */
+    public EchoRequest(MacAddress destination, MacAddress source, IpAddress sender, IpAddress target, int token) {
+        this(destination, source, sender, target, token, TTL);
     }
 
     /** Returns the shortest frame, without its check sequence. */
@@ -136,7 +142,7 @@ public record EchoRequest(MacAddress destination, MacAddress source, IpAddress s
                 .uint16(0x4500)
                 .uint16(IPV4_HEADER_BYTES + messageBytes)
                 .uint32(DONT_FRAGMENT)
-                .octet(TTL)
+                .octet(hopLimit)
                 .octet(ICMP)
                 .uint16(0)
                 .address(sender)
@@ -151,7 +157,7 @@ public record EchoRequest(MacAddress destination, MacAddress source, IpAddress s
                 .uint32(6 << 28)
                 .uint16(messageBytes)
                 .octet(ICMPV6)
-                .octet(TTL)
+                .octet(hopLimit)
                 .address(sender)
                 .address(target)
                 .frame();

@@ -1,5 +1,6 @@
 package io.quorumlb.node.runtime;
 
+import io.quorumlb.node.doctor.RoutedPathCheck;
 import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.raft.RaftStartException;
 import io.quorumlb.consensus.raft.RatisLog;
@@ -217,10 +218,11 @@ final class Forwarder {
                         kernel::logWatchState)) {
             RatisLog log = cluster.awaitLog();
             var linkFirewall = new LinkFirewallCheck(configuration.sharedLinks());
+            var routedPaths = new RoutedPathCheck(controller::state, controller::now);
             Supplier<Examination> examiner = () -> ConnectionTableFindings.extend(
                     MembershipFindings.extend(
                             linkFirewall.extend(
-                                    SourcePortFindings.extend(host.get(), sourcePorts.status()),
+                                    SourcePortFindings.extend(routedPaths.extend(host.get()), sourcePorts.status()),
                                     controller.state(),
                                     configuration.peerAddresses(
                                             controller.state().settings().membership())),

@@ -436,6 +436,7 @@ final class PackageTable {
                         "node.announce",
                         "node.limits",
                         "ovs.neighbour",
+                        "ovs.packet",
                         "node.setup",
                         "node.core",
                         "consensus.log",

@@ -68,6 +68,7 @@ public final class StateFindings {
         findings.checkSlotFunction(now);
         state.datapath().setup().database().ifPresent(findings::checkDatabase);
         findings.checkBgpSessions();
+        RoutedSetup.problems(state).forEach(message -> findings.add(FindingCode.ROUTED_SETUP_INCOMPLETE, message));
         findings.found.addAll(DiscoveryProblems.all(state.cluster()));
         findings.found.addAll(WebhookFindings.of(state, now));
         LeaderFaults.gossipQuorumLoss(state, now)

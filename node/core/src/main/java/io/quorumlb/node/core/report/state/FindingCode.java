@@ -335,7 +335,8 @@ public enum FindingCode {
             Severity.ERROR,
             "The node has no link or no local address in a network that has members. It cannot probe them, and"
                     + " cannot install a table in which one of them has slots.",
-            "Give the node a link to the segment in node.yaml, with an address in each of the segment's networks,"
+            "Give the node a link to the segment in node.yaml, with an address in each of the segment's networks"
+                    + " (in a routed segment: in each of its address families),"
                     + " and run 'lbnode setup'. Or move the members to an attached segment that has a router to them."),
     MEMBERS_UNOBSERVED(
             "members-unobserved",
@@ -367,6 +368,28 @@ public enum FindingCode {
             "A voter cannot reach the peer port of another running voter. Gossip and connection copies use the Raft"
                     + " port instead, if that works.",
             "Allow the TCP port ports.peer (default 7402) between the two nodes, in both directions."),
+    PEER_TUNNEL_BROKEN(
+            "peer-tunnel-broken",
+            Severity.ERROR,
+            "In a routed segment, the VXLAN tunnel to a running node delivers nothing. That node gets no copies of this"
+                    + " node's connections, so they can break when a route changes.",
+            "Allow UDP port 4789 between the nodes' own addresses: in the host firewall of both nodes, and in the"
+                    + " routers' access lists."),
+    GATEWAY_UNROUTED(
+            "gateway-unrouted",
+            Severity.ERROR,
+            "In a routed segment, the routers do not deliver a node's gateway address to it. The members' replies are"
+                    + " lost, or take a detour through another node.",
+            "Let the routers' import filters and BIRD's export filter accept host routes in the segment's prefix, and"
+                    + " let the routers compare AS path lengths. If they have the route, allow pings between the nodes and"
+                    + " that prefix, and turn strict reverse path filtering off."),
+    ROUTED_SETUP_INCOMPLETE(
+            "routed-setup-incomplete",
+            Severity.ERROR,
+            "A node of a routed segment lacks BGP or a next hop, or its address in the cluster is not an IPv4 address of"
+                    + " the segment's interface.",
+            "Add the setting in the message to node.yaml, and restart the controller. To change the node's address, run"
+                    + " 'lbctl node replace NODE --address ADDRESS'."),
     BLIND_NODE(
             "blind-node",
             Severity.ERROR,
