@@ -21,10 +21,14 @@ argument_specs:
       quorumlb_cluster:
         type: str
         description: The name of a new cluster.
+      quorumlb_routed:
+        type: list
+        elements: str
+        description: For hosts in different subnets, the prefixes of the nodes' gateway addresses, one per address family.
       quorumlb_next_hop:
         type: list
         elements: str
-        description: The routers of a new cluster, if they are not those of the default routes.
+        description: The routers of a new cluster, if they are not those of the default routes. With quorumlb_routed, set it per host.
       quorumlb_manifest:
         type: raw
         description: The manifest to apply, as text or as a mapping.
@@ -55,7 +59,13 @@ argument_specs:
       quorumlb_unused:
         type: list
         elements: str
-        description: This host's unused addresses, one per address family. A witness has none.
+        description: This host's unused addresses, one per address family. A witness has none, nor has any host with quorumlb_routed.
+      quorumlb_node_as:
+        type: raw
+        description: With quorumlb_routed, this host's AS number. Default is 65001.
+      quorumlb_bird_package:
+        type: str
+        description: With quorumlb_routed, the package to install if this host has no BIRD.
       quorumlb_switch_package:
         type: str
         description: The package to install if this host has no Open vSwitch.

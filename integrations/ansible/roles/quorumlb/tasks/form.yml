@@ -16,7 +16,8 @@
       --nodes: "{{ quorumlb_forwarders | map(attribute='id') | zip(quorumlb_forwarders | map(attribute='address')) | map('join', '=') | list }}"
       --witness: "{{ quorumlb_witnesses | map(attribute='id') | zip(quorumlb_witnesses | map(attribute='address')) | map('join', '=') | list }}"
       --unused: "{{ quorumlb_addresses | reject('search', ':') | list + quorumlb_addresses | select('search', ':') | list }}"
-      --next-hop: "{{ [quorumlb_next_hop] | flatten }}"
+      --routed: "{{ [quorumlb_routed] | flatten }}"
+      --next-hop: "{{ [] if quorumlb_routed else [quorumlb_next_hop] | flatten }}"
     quorumlb_given: "{{ quorumlb_init_options | dict2items | selectattr('value') | list if quorumlb_is_new else [] }}"
   when: not ansible_check_mode
   block:
@@ -26,10 +27,10 @@
         that:
           - quorumlb_nodes | length == quorumlb_hosts | length
           - quorumlb_witnesses | length <= 1
-          - quorumlb_forwarders | rejectattr('unused') | list | length == 0
+          - quorumlb_forwarders | rejectattr('routed') | rejectattr('unused') | list | length == 0
         fail_msg: >-
           A new cluster needs all of {{ quorumlb_hosts | join(', ') }} in one run, without --limit or serial.
-          At most one is a witness, and each of the others needs quorumlb_unused.
+          At most one is a witness, and each of the others needs quorumlb_unused, or in different subnets quorumlb_routed.
       when: quorumlb_is_new
 
     - name: Start the first node, or get a new token
@@ -39,7 +40,8 @@
           title: lbnode init
           host: "{{ quorumlb_first }}"
           argv: "{{ ['lbnode', 'init'] + quorumlb_given | map(attribute='key')
-            | zip(quorumlb_given | map(attribute='value') | map('join', ',')) | flatten }}"
+            | zip(quorumlb_given | map(attribute='value') | map('join', ',')) | flatten
+            + (quorumlb_nodes[0].bgp if quorumlb_is_new and quorumlb_nodes[0].routed else []) }}"
 
     - name: Remember whether the cluster still waits for its first hosts
       ansible.builtin.set_fact:

@@ -106,6 +106,10 @@
       address: "{{ quorumlb_address }}"
       unused: "{{ [quorumlb_unused] | flatten }}"
       witness: "{{ quorumlb_witness | bool }}"
+      routed: "{{ quorumlb_routed | length > 0 and not quorumlb_witness | bool }}"
+      # The options of 'lbnode init' and 'join' that differ from host to host on a routed network.
+      bgp: "{{ (['--next-hop', [quorumlb_next_hop] | flatten | join(',')] if quorumlb_next_hop else [])
+        + (['--node-as', quorumlb_node_as | string] if quorumlb_node_as else []) }}"
       configured: "{{ quorumlb_configured }}"
       version: "{{ ansible_facts.packages['quorumlb-node'][0].version | default('') }}"
       outdated: "{{ ['quorumlb-node', 'quorumlb-lbctl'] | select('in', ansible_facts.packages) | map('extract', ansible_facts.packages, [0, 'version'])

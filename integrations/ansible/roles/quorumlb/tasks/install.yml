@@ -22,7 +22,7 @@
   vars:
     quorumlb_install:
       node: "{{ quorumlb_host }}"
-      also: "{{ [quorumlb_switch_package] if quorumlb_needs_switch else [] }}"
+      also: "{{ ([quorumlb_switch_package] if quorumlb_needs_switch else []) + ([quorumlb_bird_package] if quorumlb_needs_bird else []) }}"
   when:
     - not quorumlb_host.configured
     - not ansible_check_mode

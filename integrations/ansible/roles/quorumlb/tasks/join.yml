@@ -27,4 +27,5 @@
         quorumlb_run:
           title: lbnode join
           host: "{{ quorumlb_target.host }}"
-          argv: "{{ ['lbnode', 'join', quorumlb_token] + (['--unused', quorumlb_target.unused | join(',')] if quorumlb_target.unused else []) }}"
+          argv: "{{ ['lbnode', 'join', quorumlb_token] + (['--unused', quorumlb_target.unused | join(',')] if quorumlb_target.unused else [])
+            + (quorumlb_target.bgp if quorumlb_target.routed else []) }}"

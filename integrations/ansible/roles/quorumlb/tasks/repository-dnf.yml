@@ -34,3 +34,11 @@
     - quorumlb_needs_switch
     - ansible_facts.distribution in ['AlmaLinux', 'CentOS', 'Rocky']
     - not ansible_check_mode
+
+- name: Add the repository of BIRD on a rebuild
+  ansible.builtin.dnf:
+    name: epel-release
+  when:
+    - quorumlb_needs_bird
+    - ansible_facts.distribution in ['AlmaLinux', 'CentOS', 'Rocky']
+    - not ansible_check_mode

@@ -5,6 +5,8 @@ quorumlb_packages:
 # RHEL has one package per version of Open vSwitch, and they conflict. So an installed one stays.
 quorumlb_needs_switch: "{{ not quorumlb_host.configured and not quorumlb_host.witness
   and ansible_facts.packages | select('match', 'openvswitch(-switch|[0-9.]*)$') | list | length == 0 }}"
+quorumlb_needs_bird: "{{ not quorumlb_host.configured and quorumlb_host.routed
+  and ansible_facts.packages | select('match', 'bird[23]?$') | list | length == 0 }}"
 # True if node.yaml is valid. It may already have the line that the upgrade needs, which versions before 1.4.0 reject.
 quorumlb_configured: >-
   {{ quorumlb_check.rc | default(1) == 0 or (quorumlb_check.stderr_lines | default([]))[1:] | map('trim') | list
