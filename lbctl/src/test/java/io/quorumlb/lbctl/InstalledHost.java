@@ -1,5 +1,7 @@
 package io.quorumlb.lbctl;
 
+import io.quorumlb.testing.Repository;
+import io.quorumlb.node.setup.Distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.ovs.testbed.FlatHost;
@@ -20,12 +22,14 @@ import java.util.Optional;
  */
 final class InstalledHost implements AutoCloseable {
     private static final String NOBODY = "65534";
+    private static final String BIRD_FILE = "bird.conf";
     private static final int LOG_LINES = 25;
 
     private final FlatHost host;
     private final Path directory;
     private final String classPath;
     private final Optional<PrivateSwitch> ovs;
+    private final List<Process> daemons = new ArrayList<>();
     private Optional<Process> controller = Optional.empty();
 
     private InstalledHost(FlatHost host, Path directory, String classPath, Optional<PrivateSwitch> ovs)
@@ -60,6 +64,22 @@ final class InstalledHost implements AutoCloseable {
         }
         OvsTools.run(List.of("chown", NOBODY, directory.toString()));
         return new InstalledHost(host, directory, String.join(":", entries), Optional.empty());
+    }
+
+    /** Gives the host an empty, private configuration of BIRD, and the route files that the package creates. */
+    void installBird() throws IOException {
+        Files.createDirectories(directory.resolve("run/bird"));
+        Files.createDirectories(directory.resolve("run/quorumlb"));
+        for (String file : List.of(BIRD_FILE, "run/quorumlb/vips.conf", "run/quorumlb/vips6.conf")) {
+            Files.createFile(directory.resolve(file));
+        }
+    }
+
+    /** Starts BIRD and the watchdog, as {@code lbnode init} and {@code join} do through systemd. */
+    void startBird() throws IOException {
+        Redirect log = Redirect.appendTo(directory.resolve("bird.log").toFile());
+        daemons.add(spawn(List.of("bird", "-f"), log));
+        daemons.add(spawn(List.of(Repository.path("node/src/main/libexec/lbnode-watchdog").toString()), log));
     }
 
     FlatHost host() {
@@ -104,20 +124,28 @@ final class InstalledHost implements AutoCloseable {
     }
 
     private Process launch(List<String> arguments, Redirect output) throws IOException {
+        List<String> command = new ArrayList<>(NamespaceCluster.lbnodeCommand(classPath));
+        command.addAll(arguments);
+        command.add(file().toString());
+        return spawn(command, output);
+    }
+
+    private Process spawn(List<String> program, Redirect output) throws IOException {
+        String bird = Files.exists(directory.resolve(BIRD_FILE))
+                ? "mount --bind $0/%s %s; ".formatted(BIRD_FILE, Distribution.current().birdFile())
+                : "";
         // 'ip netns exec' has already given the process its own mount namespace.
         List<String> command = new ArrayList<>(host.namespace()
                 .inside(
                         "sh",
                         "-ec",
-                        "mount --bind $0/run /run; mount --bind $0/lib /var/lib; cd $0; exec \"$@\"",
+                        bird + "mount --bind $0/run /run; mount --bind $0/lib /var/lib; cd $0; exec \"$@\"",
                         directory.toString()));
         if (ovs.isEmpty()) {
             command.addAll(
                     List.of("setpriv", "--reuid", NOBODY, "--regid", NOBODY, "--clear-groups", "--bounding-set=-all"));
         }
-        command.addAll(NamespaceCluster.lbnodeCommand(classPath));
-        command.addAll(arguments);
-        command.add(file().toString());
+        command.addAll(program);
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output)
@@ -174,6 +202,7 @@ final class InstalledHost implements AutoCloseable {
     @Override
     public void close() {
         stop();
+        daemons.forEach(process -> process.destroyForcibly().onExit().join());
         ovs.ifPresent(PrivateSwitch::close);
     }
 }
