@@ -139,7 +139,12 @@ class NodeAddTest {
         assertTrue(Pattern.compile("lbnode join \\S+\n").matcher(replaced.err()).find(), replaced::toString);
 
         Segment fabric = lan.toBuilder().setRouted(true).build();
-        node.answers("ListSegments", ListSegmentsResponse.newBuilder().addSegments(fabric).build());
+        node.reset()
+                .answers("ListNodes", ListNodesResponse.newBuilder().addNodes(N1).build())
+                .answers("ListSegments", ListSegmentsResponse.newBuilder().addSegments(fabric).build())
+                .answers("AddNode", AddNodeResponse.getDefaultInstance())
+                .answers("GetClusterStatus", GetClusterStatusResponse.getDefaultInstance())
+                .answers("OfferJoin", OfferJoinResponse.newBuilder().setNode("n1").build());
         CommandResult routed = CommandResult.at(node, "node add n5 --address 10.5.0.11 --ca " + ca)
                 .endsWith(ExitCode.SUCCESS);
         command = Pattern.compile("lbnode join 192.0.2.11/(\\S+)\n").matcher(routed.err());
