@@ -82,6 +82,8 @@ class RoutedInstallTest {
         assertEquals(documented("5. Join the other hosts", 1), join.replaceFirst("/.*", "/TOKEN"));
         install(hosts.get(1), join);
         install(hosts.get(2), join);
+        await("the segment", () -> hosts.get(2).attempt("lbctl segment list").out().contains("fabric"));
+        succeed("lbctl cluster status");
         String last = hosts.get(2).configure(join);
         assertTrue(last.contains("Cluster lb is running"), last);
     }

@@ -71,7 +71,7 @@ public final class RoutedPaths {
                 }
             });
         }
-        return probes;
+        return List.copyOf(probes);
     }
 
     /** Returns the interface that the requests leave from. */
