@@ -187,7 +187,7 @@ public final class RouteAnnouncement {
 
     private static void decide(StepContext step) {
 
-        SegmentRouting.checkContact(step);
+        SegmentRouting.checkPaths(step);
         SegmentRoutes segment = step.announcement().segment();
         if (SegmentRouting.isDemoted(step) != segment.demoted()) {
             setSegmentRoutes(step, new SegmentRoutes(segment.sources(), segment.backups(), !segment.demoted()));

@@ -1,10 +1,12 @@
 package io.quorumlb.node.core.forwarding;
 
-import java.util.Optional;
+import io.quorumlb.node.core.report.state.NodeReport;
+import io.quorumlb.node.core.report.state.BgpSession;
+import java.util.List;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.ranking.state.PeerPathState;
 import io.quorumlb.node.core.forwarding.state.RouteState;
-import io.quorumlb.node.core.forwarding.state.RackContact;
+import io.quorumlb.node.core.forwarding.state.Reachability;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
@@ -49,20 +51,28 @@ final class SegmentRouting {
         return cluster.model().routedSegment().map(Segment::allSources).orElseGet(TreeSet::new);
     }
 
-    /** Notes the start and the end of a period without contact to the other racks. */
-    static void checkContact(StepContext step) {
-        RackContact before = step.announcement().racks();
-        boolean lost = isCutOff(step);
-        if (lost != before.lost()) {
-            step.setAnnouncement(step.announcement().withRacks(new RackContact(lost, lost ? before.restoredAt() : Optional.of(step.now))));
+    /** Notes which paths are lost. A controller that has just started has heard nobody yet, and must change no route for that. */
+    static void checkPaths(StepContext step) {
+        RouteState before = step.announcement();
+        boolean checks = before.desired() != RouteState.Desired.UNDECIDED && step.log().cluster().model().routedSegment().isPresent();
+        Reachability racks = before.racks().after(checks && isCutOff(step), step.now);
+        Reachability replies = before.replies().after(checks && !attractsReplies(step), step.now);
+        if (!racks.equals(before.racks()) || !replies.equals(before.replies())) {
+            step.setAnnouncement(before.with().racks(racks).replies(replies).build());
         }
     }
 
-    /** A controller that has just started has heard nobody yet, and must change no route for that. */
     private static boolean isCutOff(StepContext step) {
-        return step.announcement().desired() != RouteState.Desired.UNDECIDED
-                && step.log().cluster().model().routedSegment().isPresent()
-                && step.settings().voters().stream().filter(voter -> responds(step, voter)).count() < step.settings().majority();
+        return step.settings().voters().stream().filter(voter -> responds(step, voter)).count() < step.settings().majority();
+    }
+
+    /** Returns true if this node or a peer exports the source addresses. A peer's VIP routes imply that. */
+    private static boolean attractsReplies(StepContext step) {
+        List<BgpSession> sessions = step.announcement().report().sessions();
+        return (!step.announcement().segment().sources().isEmpty() && (sessions.isEmpty() || sessions.stream().anyMatch(BgpSession::established)))
+                || step.gossip().peers().entrySet().stream()
+                        .filter(peer -> !PeerPathProbe.silent(step, peer.getKey()))
+                        .anyMatch(peer -> peer.getValue().report().filter(NodeReport::announced).isPresent());
     }
 
     /** A switch without a controller counts, because its spare routes would beat this node's backups. */

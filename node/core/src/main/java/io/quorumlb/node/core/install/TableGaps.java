@@ -223,7 +223,7 @@ final class TableGaps {
         if (step.datapath().silence() == SwitchSilence.UNEXPLAINED) {
             return Optional.of(new Cause(Kind.POSSIBLE, "its switch did not respond"));
         }
-        // The routers move a rack's traffic within a second, long before its peers count as unreachable.
+        // The routers move a rack's traffic within a second, before its peers count as unreachable.
         return cutOff || step.announcement().racks().lost() ? Optional.of(new Cause(Kind.POSSIBLE, "it lost contact with the other nodes"))
                 : Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.network;
 
+import io.quorumlb.node.core.forwarding.state.Reachability;
 import java.util.Comparator;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
@@ -57,13 +58,13 @@ public final class Isolation {
 
     /** Returns true if the link is down, or the hosts or racks that should respond do not. */
     public boolean holds() {
-        return step.announcement().racks().lost() || check.filter(link -> link.downRounds() > 0 || (link.isSilent(step.now) && hasReferences(link)))
+        return routedPaths().anyMatch(Reachability::lost) || check.filter(link -> link.downRounds() > 0 || (link.isSilent(step.now) && hasReferences(link)))
                 .isPresent();
     }
 
     /** Returns the end of the last isolation; empty if there was none. */
     public Optional<MonotonicTime> endedAt() {
-        return Stream.concat(check.flatMap(LinkCheck::restoredAt).stream(), step.announcement().racks().restoredAt().stream())
+        return Stream.concat(check.flatMap(LinkCheck::restoredAt).stream(), routedPaths().flatMap(path -> path.restoredAt().stream()))
                 .max(Comparator.comparingLong(MonotonicTime::nanos));
     }
 
@@ -114,6 +115,10 @@ public final class Isolation {
                                 other.target().equals(target) ? other.withTestedAt(Optional.of(step.now)) : other));
             }
         }
+    }
+
+    private Stream<Reachability> routedPaths() {
+        return Stream.of(step.announcement().racks(), step.announcement().replies());
     }
 
     private boolean hasReferences(LinkCheck link) {

@@ -121,6 +121,9 @@ public final class PathResults {
                 && isHeldBySilentNode(step, route.check().source())) {
             return false; // The member's reply goes to that node, which may be unable to relay it.
         }
+        if (outcome == PathCheck.Outcome.TIMED_OUT && step.announcement().replies().lost()) {
+            return false; // The member's reply has no route.
+        }
         if (outcome == PathCheck.Outcome.TIMED_OUT && mayBeTakenOver(step)) {
             return false; // The same, for a holder that this node does not know of.
         }

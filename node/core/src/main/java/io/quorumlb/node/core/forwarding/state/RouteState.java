@@ -20,7 +20,8 @@ import java.util.TreeSet;
  * @param desired the desired state
  * @param vips the VIPs to announce
  * @param segment the further routes of a routed segment, which may stay while the VIPs are withdrawn
- * @param racks the contact with the other racks of that segment
+ * @param racks the path to a majority of the voters in that segment
+ * @param replies the path from its members to the source addresses
  * @param owned the VIPs without a route that the node can forward: owned ones, whoever owns them, and foreign ones
  * @param reason the reason for withdrawing; empty while announcing
  * @param accepted true if the announcer last reported that BIRD has the routes
@@ -36,7 +37,8 @@ public record RouteState(
         Desired desired,
         SortedSet<IpAddress> vips,
         SegmentRoutes segment,
-        RackContact racks,
+        Reachability racks,
+        Reachability replies,
         SortedSet<IpAddress> owned,
         String reason,
         boolean accepted,
@@ -63,7 +65,7 @@ public record RouteState(
     public static RouteState initial(MonotonicTime now) {
         return new RouteState(
                 Desired.UNDECIDED,
-                new TreeSet<>(), SegmentRoutes.NONE, RackContact.INTACT,
+                new TreeSet<>(), SegmentRoutes.NONE, Reachability.INTACT, Reachability.INTACT,
                 new TreeSet<>(),
                 "starting: flows are not verified yet",
                 false,
