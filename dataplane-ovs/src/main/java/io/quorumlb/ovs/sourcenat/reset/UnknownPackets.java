@@ -1,5 +1,6 @@
 package io.quorumlb.ovs.sourcenat.reset;
 
+import io.quorumlb.ovs.sourcenat.copy.Announcer;
 import io.quorumlb.net.RoundTrip;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
@@ -35,6 +36,9 @@ public final class UnknownPackets {
     /** A peer of the userspace datapath learns of a connection only from the relayed ACK. */
     private static final long FIRST_QUERY = TimeUnit.MILLISECONDS.toNanos(150);
 
+    /** By then the next connection's copy has arrived, even from a node that is catching up after a pause. */
+    private static final long FIRST_QUERY_AFTER_END = 3 * Announcer.DELAY;
+
     private static final long QUERY_INTERVAL = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Covers the time in which the cluster finds out that a silent node has failed. */
@@ -42,12 +46,19 @@ public final class UnknownPackets {
 
     private static final int HELD_MAX = 8192;
 
+    /** Most resets after the end concern clients that are gone, so they must not displace other packets. */
+    private static final int HELD_MAX_AFTER_END = HELD_MAX / 8;
+
     /**
      * A packet that awaits the peers' responses.
      *
      * @param afterEnd the packet is a member's reset for a closed connection
      */
-    private record Held(ReportedPacket packet, long since, boolean afterEnd) {}
+    private record Held(ReportedPacket packet, long since, boolean afterEnd) {
+        boolean isDue(long now) {
+            return now - since >= (afterEnd ? FIRST_QUERY_AFTER_END : FIRST_QUERY);
+        }
+    }
 
     /** One query to all peers. */
     private static final class Round {
@@ -102,7 +113,7 @@ public final class UnknownPackets {
 
     private void hold(Tuple tuple, ReportedPacket packet, boolean afterEnd) {
         Held earlier = held.get(tuple);
-        if (context.scope().isActive() && (earlier != null || held.size() < HELD_MAX)) {
+        if (context.scope().isActive() && (earlier != null || held.size() < (afterEnd ? HELD_MAX_AFTER_END : HELD_MAX))) {
             held.put(tuple, new Held(packet, earlier == null ? context.now() : earlier.since(), afterEnd));
         }
     }
@@ -139,7 +150,7 @@ public final class UnknownPackets {
         long now = context.now();
         held.values().removeIf(entry -> now - entry.since() > HOLD_MAX);
         List<Tuple> wanted = stillUnknown(held.entrySet().stream()
-                .filter(entry -> now - entry.getValue().since() >= FIRST_QUERY)
+                .filter(entry -> entry.getValue().isDue(now))
                 .limit(NatPeers.REQUEST_SIZE_MAX)
                 .map(Map.Entry::getKey)
                 .toList());
