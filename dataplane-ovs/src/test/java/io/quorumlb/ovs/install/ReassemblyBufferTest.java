@@ -65,6 +65,10 @@ class ReassemblyBufferTest {
                 .put(frames.get(2), frames.get(2).length - third.length(), third.length());
         int lengthAt = family == IpFamily.IPV4 ? 16 : 18;
         large.putShort(lengthAt, (short) (large.getShort(lengthAt) + third.length()));
+        if (family == IpFamily.IPV4) {
+            // The header checksum falls by as much as the length grows (RFC 1624).
+            large.putShort(24, (short) Math.floorMod(Short.toUnsignedInt(large.getShort(24)) - third.length(), 0xffff));
+        }
 
         List<byte[]> cut = IpFragment.parse(large.array()).orElseThrow().split();
 
