@@ -82,7 +82,7 @@ public record NodeAddresses(List<NodeHost> hosts, List<Segment> segments) {
         List<IpAddress> fitting = allSegments(site)
                 .filter(segment -> required.map(segment.getName()::equals).orElse(true))
                 .flatMap(segment -> reported.stream()
-                        .filter(address -> address.family() == family && contains(segment, address))
+                        .filter(address -> address.family() == family && (segment.getRouted() ? address.routable() : contains(segment, address)))
                         .limit(1))
                 .distinct()
                 .toList();
