@@ -54,7 +54,7 @@ help: ## list the targets
 
 ##@ Lab
 
-up: target/versions ## start the container lab and send 200 connections to each VIP; LAYOUT=flat selects one NIC and no BGP, LAYOUT=witness also a witness, OBSERVE=1 adds Prometheus
+up: target/versions ## start the container lab and send 200 connections to each VIP; LAYOUT=flat selects one NIC and no BGP, LAYOUT=witness also a witness, LAYOUT=routed three racks, OBSERVE=1 adds Prometheus
 	@cluster-compose/up
 
 down: ## remove the lab's containers, networks and volumes; stop the Docker engine if make up started it

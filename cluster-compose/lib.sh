@@ -44,7 +44,7 @@ packages_done() {
     END { print at == "" ? "resolving packages" : at (unpacked ? ", " unpacked " packages unpacked" : "") (ready ? ", " ready " ready" : "") (all && unpacked ? " of " all : "") }' "$1"
 }
 
-# Prints the layout of the lab's containers, bgp, flat or witness, or nothing if there are none.
+# Prints the layout of the lab's containers, bgp, flat, witness or routed, or nothing if there are none.
 existing_layout() {
   local label
   label=$(docker inspect -f '{{with .Config.Labels}}{{if index . "quorumlb.witness"}}witness{{else}}{{index . "quorumlb.layout"}}{{end}}{{end}}' \
@@ -59,6 +59,7 @@ compose() {
   local -a files=(-f "$LAB/compose.yaml")
   case ${LAYOUT:-$(existing_layout)} in
     flat) files=(-f "$LAB/flat.yaml") ;;
+    routed) files=(-f "$LAB/routed.yaml") ;;
     witness) files=(-f "$LAB/flat.yaml" -f "$LAB/witness.yaml") ;;
   esac
   for override in ${QUORUMLB_OVERRIDES:-}; do
