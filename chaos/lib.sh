@@ -38,14 +38,33 @@ target() {
   esac
 }
 
-# Succeeds if the lab has the flat layout.
-is_flat() { [[ $(docker inspect -f '{{index .Config.Labels "quorumlb.layout"}}' quorumlb-n1) == flat ]]; }
+layout_is() { [[ $(docker inspect -f '{{index .Config.Labels "quorumlb.layout"}}' quorumlb-n1) == "$1" ]]; }
+is_flat() { layout_is flat; }
+is_routed() { layout_is routed; }
 # Succeeds if n3 is a witness.
 has_witness() { [[ -n $(docker inspect -f '{{index .Config.Labels "quorumlb.witness"}}' quorumlb-n1) ]]; }
-# by_layout BGP FLAT: prints the text for the lab's layout.
-by_layout() { if is_flat; then echo "$2"; else echo "$1"; fi; }
+# by_layout BGP FLAT [ROUTED]: prints the text for the lab's layout. ROUTED defaults to BGP.
+by_layout() { if is_flat; then echo "$2"; elif is_routed; then echo "${3:-$1}"; else echo "$1"; fi; }
+# address_of NODE: prints its cluster address.
+address_of() { if is_routed; then echo "172.30.${1#n}.1${1#n}"; else echo "172.30.0.1${1#n}"; fi; }
+# router_of NODE: prints the host that is its next hop.
+router_of() { by_layout router router "leaf${1#n}"; }
 # listener POOL: prints the address and port of the TCP listener of pool web or web2.
-listener() { if [[ $1 == web ]]; then by_layout 10.99.0.10:80 172.30.0.50:80; else by_layout 10.99.0.11:80 172.30.0.51:8081; fi; }
+listener() {
+  if [[ $1 == web ]]; then by_layout 10.99.0.10:80 172.30.0.50:80; else by_layout 10.99.0.11:80 172.30.0.51:8081 10.99.0.11:8081; fi
+}
+
+# target_rack TEXT: sets `rack` to the rack that TEXT names, `name` to its node, and `rack_hosts` to its leaf, node and members.
+# shellcheck disable=SC2034 # used by the fault scripts
+target_rack() {
+  rack=${1,,}
+  [[ $rack == rack[123] ]] || die "rack is '$1', must be rack1 to rack3"
+  local -r number=${rack#rack}
+  target node "n$number"
+  is_routed || die "only the routed layout has racks; recreate the lab: make down up LAYOUT=routed"
+  rack_hosts=("leaf$number" "$name" "be$number")
+  ((number != 1)) || rack_hosts+=(be4)
+}
 
 # host_links HOST: prints this host's ends of a container's links.
 host_links() {

@@ -10,7 +10,7 @@ need_nft() {
 }
 
 # Prints the lab's running hosts, such as n1 and router.
-lab_hosts() { docker ps --format '{{.Names}}' | sed -nE 's/^quorumlb-(n[0-9]|k[0-9]|be[0-9]|router|client)$/\1/p'; }
+lab_hosts() { docker ps --format '{{.Names}}' | sed -nE 's/^quorumlb-(n[0-9]|k[0-9]|be[0-9]|router|spine|leaf[0-9]|client)$/\1/p'; }
 
 # in_network HOST COMMAND...: runs this host's COMMAND in a container's network namespace, which also works while it is paused.
 in_network() { nsenter --net --target "$(docker inspect -f '{{.State.Pid}}' "quorumlb-$1")" "${@:2}"; }
@@ -47,7 +47,7 @@ limit_gso() {
     in_network "$host" ip -o link show type veth | sed -nE "s/^[0-9]+: ((eth|x-)[^@]*)@.*/link set dev \1 gso_max_segs $1/p" \
       | in_network "$host" ip -batch -
   done
-  ip -o link show type bridge | sed -nE "s/^[0-9]+: (qlb-(control|uplink|p2|p3|client)):.*/link set dev \1 gso_max_segs $1/p" | ip -batch -
+  ip -o link show type bridge | sed -nE "s/^[0-9]+: (qlb-(control|uplink|p2|p3|client|link[0-9]|rack[0-9])):.*/link set dev \1 gso_max_segs $1/p" | ip -batch -
 }
 
 # frame_options [both|in|out] [SECONDS]: sets `directions`, its description `frames`, and what `seconds` sets. Call `target` first.

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  *
  * @param version the file format, {@link #VERSION}
  * @param seed the seed from which the run was drawn
- * @param layout the lab's network layout, {@code bgp}, {@code flat} or {@code witness}
+ * @param layout the lab's network layout, {@code bgp}, {@code flat}, {@code witness} or {@code routed}
  * @param epochMillis the host's wall clock at time 0
  * @param hosts the host name, such as {@code be1}, for every IP address that a member may get, written as the API
  *     writes it but without brackets or port. Faults and connections name hosts, and the configuration has addresses.

@@ -22,7 +22,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 
 /** The program behind {@code chaos/storm}, which passes the checkout and the lab's layout as system properties. */
 public final class StormCommand {
@@ -80,7 +79,8 @@ public final class StormCommand {
                                 FILE_TIME.format(Instant.now()), plan.layout().label(), plan.seed())))
                 .toAbsolutePath();
         Files.createDirectories(history.resolveSibling(""));
-        List<InetSocketAddress> nodes = Stream.of("172.30.0.11", "172.30.0.12", "172.30.0.13")
+        List<InetSocketAddress> nodes = Layout.NODES.stream()
+                .map(plan.layout()::address)
                 .map(address -> InetSocketAddress.createUnresolved(address, API_PORT))
                 .toList();
         try (var cluster = new Cluster(nodes, Optional.of(checkout.resolve("cluster-compose/.state/access")))) {

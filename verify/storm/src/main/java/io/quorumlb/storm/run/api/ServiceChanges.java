@@ -21,7 +21,6 @@ import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.SlotFunction;
 import io.quorumlb.proto.v1.UpgradePoolRequest;
 import io.quorumlb.storm.run.plan.Dice;
-import io.quorumlb.storm.run.plan.Layout;
 import io.quorumlb.storm.run.plan.Mode;
 import io.quorumlb.storm.run.plan.Plan;
 import io.quorumlb.storm.run.plan.Service;
@@ -86,7 +85,7 @@ final class ServiceChanges {
         plan.services().stream()
                 .filter(service -> service.mode() == Mode.SINGLE_PRIMARY)
                 .forEach(primary -> kinds.add(_ -> new Change(promotion(primary, dice), promotion(primary, dice))));
-        if (plan.layout() != Layout.BGP) {
+        if (!plan.layout().hasBgp()) {
             for (String node : plan.layout().forwarders()) {
                 kinds.add(service -> new Change(
                         MoveVipRequest.newBuilder().setAddress(service.vip()).setNode(node),

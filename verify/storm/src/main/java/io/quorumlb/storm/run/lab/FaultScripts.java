@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -54,7 +54,7 @@ final class FaultScripts {
                 .toList();
         // The script acts as soon as it has printed "begin", so only its start is certainly earlier than its effect.
         long started = recorder.now();
-        Optional<Disruption> begun = Optional.empty();
+        List<Disruption> begun = new ArrayList<>();
         String message = "";
         try {
             Process process = shell.start(command);
@@ -67,12 +67,13 @@ final class FaultScripts {
                     if (!phase.matches()) {
                         message = line.startsWith("check: ") ? message : line;
                     } else if (phase.group(1).equals("begin")) {
-                        begun = Optional.of(recorder.begin(
-                                started, step.action().kind(), step.targets(), String.join(" ", step.options())));
+                        step.disruptions()
+                                .forEach((kind, hosts) -> begun.add(
+                                        recorder.begin(started, kind, hosts, String.join(" ", step.options()))));
                     } else if (phase.group(1).equals("healing")) {
-                        begun.ifPresent(disruption -> recorder.advance(disruption, Phase.HEALING));
+                        begun.forEach(disruption -> recorder.advance(disruption, Phase.HEALING));
                     } else if (phase.group(1).equals(step.length().isZero() ? "end" : "active")) {
-                        begun.ifPresent(disruption -> recorder.advance(disruption, Phase.ACTIVE));
+                        begun.forEach(disruption -> recorder.advance(disruption, Phase.ACTIVE));
                     }
                 }
             }
@@ -80,7 +81,7 @@ final class FaultScripts {
             if (begun.isEmpty()) {
                 return new StepResult.Skipped(stop.isRaised() ? "the storm is ending" : message);
             }
-            recorder.advance(begun.get(), Phase.HEALED);
+            begun.forEach(disruption -> recorder.advance(disruption, Phase.HEALED));
             boolean failed = (status != 0 && !stop.isRaised()) || message.contains("cannot undo");
             return failed ? new StepResult.Warning(message) : new StepResult.Done();
         } catch (IOException e) {

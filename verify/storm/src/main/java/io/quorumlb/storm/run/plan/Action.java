@@ -28,6 +28,8 @@ public enum Action {
     PARTITION_CLIENT("partition", Kind.PARTITION_CLIENT, Targets.NODE, Timing.HELD, Part.PARTITION_FILTER),
     PAUSE_NODE("pause-node", Kind.PAUSE_NODE, Targets.NODE, Timing.HELD, Part.ofContainer()),
     UNPLUG_NODE("unplug-node", Kind.UNPLUG_NODE, Targets.NODE, Timing.HELD, Part.LINK),
+    /** The history has it as an unplugged node and unplugged members, which is what the other racks see. */
+    CUT_RACK("cut-rack", Kind.UNPLUG_NODE, Targets.RACK, Timing.HELD, Part.LINK),
     RESTART_OVS("restart-ovs", Kind.RESTART_OVS, Targets.NODE, Timing.INSTANT, Part.PROCESSES),
     TAMPER_FLOW("tamper-flow", Kind.TAMPER_FLOW, Targets.NODE, Timing.HELD, Part.PROCESSES),
     WIPE_FLOWS("wipe-flows", Kind.WIPE_FLOWS, Targets.NODE, Timing.INSTANT, Part.PROCESSES),
@@ -49,6 +51,8 @@ public enum Action {
         MEMBERS,
         NODE,
         NODE_PAIR,
+        /** A node, and then the members of its rack. */
+        RACK,
         /** One, or in an overlapping round up to three. */
         NODES
     }
@@ -105,7 +109,12 @@ public enum Action {
     }
 
     boolean appliesTo(Layout layout) {
-        return this != DROP_BGP || layout == Layout.BGP;
+        return switch (this) {
+            case DROP_BGP -> layout.hasBgp();
+            case CUT_RACK -> layout == Layout.ROUTED;
+            case PARTITION_CLIENT -> layout != Layout.ROUTED; // A node has one router for clients and peers.
+            default -> true;
+        };
     }
 
     /** Returns true if the action does not apply to a witness. */
@@ -131,6 +140,7 @@ public enum Action {
                     PARTITION_CLIENT,
                     PAUSE_NODE,
                     UNPLUG_NODE,
+                    CUT_RACK,
                     DROP_BGP,
                     MAINTENANCE,
                     REBOOT_NODE -> true;

@@ -179,10 +179,17 @@ public final class Planner {
             case MEMBERS -> some(Layout.MEMBERS, dice.between(2, Layout.MEMBERS.size()));
             case NODE -> some(nodes, 1);
             case NODE_PAIR -> some(nodes, 2);
+            case RACK -> rackOf(dice.pick(nodes));
             case NODES -> some(nodes, dice.between(1, nodesMax));
         };
         int seconds = action.timing == Action.Timing.INSTANT ? 0 : dice.between(shortestSeconds, shortestSeconds + 8);
         return new Step(offset, action, targets, options(action), Duration.ofSeconds(seconds));
+    }
+
+    private static List<String> rackOf(String node) {
+        return Stream.concat(Layout.NODES.stream(), Layout.MEMBERS.stream())
+                .filter(host -> Layout.rack(host) == Layout.rack(node))
+                .toList();
     }
 
     private List<String> some(List<String> hosts, int count) {

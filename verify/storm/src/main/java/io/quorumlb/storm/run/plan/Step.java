@@ -1,9 +1,13 @@
 package io.quorumlb.storm.run.plan;
 
+import io.quorumlb.storm.history.Disruption.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * One action of a round.
@@ -20,12 +24,21 @@ public record Step(Duration offset, Action action, List<String> targets, List<St
 
     /** Returns the script's arguments. */
     public List<String> arguments() {
-        List<String> arguments = new ArrayList<>(targets);
+        List<String> arguments = new ArrayList<>(
+                action.targets == Action.Targets.RACK ? List.of("rack" + Layout.rack(targets.getFirst())) : targets);
         arguments.addAll(options);
         if (!length.isZero()) {
             arguments.add(Long.toString(length.toSeconds()));
         }
         return List.copyOf(arguments);
+    }
+
+    /** Returns the hosts of each disruption under which the history records the step. */
+    public SortedMap<Kind, List<String>> disruptions() {
+        return new TreeMap<>(
+                action.targets == Action.Targets.RACK
+                        ? Map.of(action.kind(), targets.subList(0, 1), Kind.UNPLUG_MEMBER, targets.subList(1, targets.size()))
+                        : Map.of(action.kind(), targets));
     }
 
     /** Returns the estimated time from the first action of the round to the end of this one. */

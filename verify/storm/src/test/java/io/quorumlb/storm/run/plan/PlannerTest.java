@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -27,9 +28,10 @@ final class PlannerTest {
     /** These scripts add no fault: they run whole experiments. */
     private static final Set<String> DRIVERS = Set.of("storm", "soak", "kill-controllers");
 
-    /** The checker has no rules for the harm that these partial and shared faults may do. */
+    /** The checker has no rules for the harm that these partial and shared faults may do. A power cut would end the
+     * storm's helpers on the members. */
     private static final Set<String> NOT_DRAWN =
-            Set.of("ban-address", "flap-link", "lossy-port", "reboot-switch", "small-mtu");
+            Set.of("ban-address", "flap-link", "lossy-port", "power-off-rack", "reboot-switch", "small-mtu");
 
     private static Plan plan(long seed, Layout layout, int minutes) {
         return Planner.plan(seed, layout, layout.modes(), Duration.ofMinutes(minutes));
@@ -116,8 +118,11 @@ final class PlannerTest {
         }
         scripts.removeAll(DRIVERS);
         scripts.removeAll(NOT_DRAWN);
-        if (layout != Layout.BGP) {
+        if (!layout.hasBgp()) {
             scripts.remove("drop-bgp");
+        }
+        if (layout != Layout.ROUTED) {
+            scripts.remove("cut-rack");
         }
         assertEquals(
                 scripts,
@@ -125,6 +130,16 @@ final class PlannerTest {
                         .flatMap(step -> step.action().script().stream())
                         .collect(Collectors.toCollection(TreeSet::new)),
                 "a new fault script needs a constant in Action");
+    }
+
+    @Test
+    void cutRackIsRecordedAsTheLossOfItsNodeAndMembers() {
+        Step cut = steps(plan(1, Layout.ROUTED, 120))
+                .filter(step -> step.toString().startsWith("cut-rack rack1 "))
+                .findFirst()
+                .orElseThrow();
+        assertEquals(
+                Map.of(Kind.UNPLUG_NODE, List.of("n1"), Kind.UNPLUG_MEMBER, List.of("be1", "be4")), cut.disruptions());
     }
 
     @Test
