@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,6 +44,11 @@ final class HeldConnections implements AutoCloseable {
 
     /** Opens connections to any address:port. */
     static HeldConnections open(String target, int first, int last) {
+        return open(target, first, last, Duration.ofMinutes(2));
+    }
+
+    /** Opens connections that count as broken if a response takes longer than the timeout. */
+    static HeldConnections open(String target, int first, int last, Duration timeout) {
         // The tool exits when its standard input closes, so nothing is left behind if this JVM dies.
         List<String> command = List.of(
                 "docker",
@@ -52,7 +58,7 @@ final class HeldConnections implements AutoCloseable {
                 "/opt/lab/hold",
                 "--json",
                 "--timeout",
-                "120",
+                Long.toString(timeout.toSeconds()),
                 "--target",
                 target,
                 "--source-ports",

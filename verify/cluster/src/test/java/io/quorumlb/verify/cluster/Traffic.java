@@ -38,11 +38,12 @@ record Traffic(
      * One connection.
      *
      * @param startedAt seconds since the Unix epoch, by the host's clock
+     * @param sourcePort 0 if it was lost and the kernel chose the port
      * @param lost whether it got no response
      * @param millis the time until the response was complete; 0 if it was lost
      * @param retransmits the client's retransmissions
      */
-    record Connection(double startedAt, boolean lost, double millis, int retransmits) {}
+    record Connection(double startedAt, int sourcePort, boolean lost, double millis, int retransmits) {}
 
     /** Only ends a hang. A caller that expects losses overrides it with a shorter one. */
     private static final String TIMEOUT_SECONDS = "60";
@@ -77,6 +78,7 @@ record Traffic(
                 .map(JSON::readTree)
                 .map(line -> new Connection(
                         line.get("time").asDouble(),
+                        line.path("sourcePort").asInt(),
                         line.has("error"),
                         line.path("millis").asDouble(),
                         line.path("retransmits").asInt()))
