@@ -15,7 +15,8 @@ import java.util.List;
 final class ClientExpectations {
     static final List<StepKind> ALL = List.of(
             STATE.of("expect-no-break", ClientExpectations::forbidBreaks).times(0),
-            EVENT.of("expect-service", ClientExpectations::requireService).times(0));
+            EVENT.of("expect-service", ClientExpectations::requireService).times(0),
+            EVENT.of("expect-no-clients", ClientExpectations::requireNoClients, Parameter.FORWARDER).times(0));
 
     private static final int CLIENTS = 24;
 
@@ -24,6 +25,12 @@ final class ClientExpectations {
     private static void forbidBreaks(RunningStep step) {
         step.world.timeline.set(Condition.OfCluster.NO_BREAK_EXPECTED, true);
         step.atEnd(() -> step.world.timeline.set(Condition.OfCluster.NO_BREAK_EXPECTED, false));
+    }
+
+    private static void requireNoClients(RunningStep step) {
+        if (new SimRoutes(step.world).towards(step.world.topology.vip()).contains(step.node())) {
+            throw new InvariantViolation(Invariant.BEST_NODE_SERVES, step.node() + " gets clients");
+        }
     }
 
     /** Requires that new connections succeed with their first SYN. */
