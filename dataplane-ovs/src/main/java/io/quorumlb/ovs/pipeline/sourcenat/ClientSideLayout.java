@@ -56,5 +56,8 @@ public final class ClientSideLayout {
     /** In the label's high half: the member has refused the handshake, and the controller awaits the client's next SYN. */
     public static final long LABEL_HIGH_PARKED = 1L << 51;
 
+    /** In the label's high half: the client's last packet was a FIN after the member's, so a reset responds to that. */
+    public static final long LABEL_HIGH_CLOSING = 1L << 52;
+
     private ClientSideLayout() {}
 }

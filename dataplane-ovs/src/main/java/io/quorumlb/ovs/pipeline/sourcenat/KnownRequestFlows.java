@@ -74,6 +74,7 @@ final class KnownRequestFlows {
             addRelease(family);
             addSyn(family);
             addReports(family);
+            addClosing(family);
             addContradictions(family);
             // The member takes new connections again.
             var uncount = new ActionList(SourceNatState.commit(zone, SourceNatState.mark(0, COUNTED)));
@@ -269,6 +270,24 @@ final class KnownRequestFlows {
         return SourceNatState.report(intent, bits, (bits & CLOSED) == CLIENT_FIN ? COUNTED : 0);
     }
 
+    /** A member that has closed first rejects a TLS client's last record and its FIN. Those resets must pass at once. */
+    private void addClosing(IpFamily family) {
+        Match fin = TcpFlags.fin(family);
+        upkeep(
+                UpkeepPriority.SECOND_FIN,
+                marked(fin, CARRIED | MEMBER_FIN, CLIENT_FIN),
+                SourceNatState.report(intent, CLIENT_FIN, COUNTED, SourceNatState.setClosing(true)));
+        upkeep(UpkeepPriority.SECOND_FIN, marked(fin, CARRIED | CLOSED, 0), setClosing(true));
+        upkeep(
+                UpkeepPriority.AFTER_SECOND_FIN,
+                marked(TcpFlags.plainAck(family), CLOSED, 0).with(SourceNatState.closing(true)),
+                setClosing(false));
+    }
+
+    private Action setClosing(boolean value) {
+        return new ActionList(SourceNatState.commit(zone, SourceNatState.setClosing(value))).cloned();
+    }
+
     private void addContradictions(IpFamily family) {
         var show = new ActionList(SourceNatFlows.showController());
         long cookie = SourceNatFlows.doubtCookie(PipelineTable.UPKEEP);
@@ -276,7 +295,7 @@ final class KnownRequestFlows {
                 UpkeepPriority.LATE_DATA,
                 SourceNatState.lateData(family),
                 cookie,
-                show.apply(),
+                show.then(setClosing(false)).apply(),
                 goTo(PipelineTable.SOURCE));
         if (intent.datapath() == DatapathType.SYSTEM) {
             flows.add(

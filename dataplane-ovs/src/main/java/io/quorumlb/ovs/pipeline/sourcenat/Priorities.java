@@ -127,6 +127,9 @@ final class Priorities {
         /** A FIN for an entry that is not carried. */
         static final Priority FIRST_FIN = Priority.of(UPKEEP, 171);
 
+        /** The client's FIN after the member's. */
+        static final Priority SECOND_FIN = Priority.of(UPKEEP, 171);
+
         static final Priority FIN = Priority.of(UPKEEP, 170);
         static final Priority REPEATED_FIN = Priority.of(UPKEEP, 160);
 
@@ -134,6 +137,10 @@ final class Priorities {
         static final Priority LATE_DATA = Priority.of(UPKEEP, 160);
 
         static final Priority CARRIED = Priority.of(UPKEEP, 150);
+
+        /** A packet after that FIN, which may belong to the client's next connection. */
+        static final Priority AFTER_SECOND_FIN = Priority.of(UPKEEP, 30);
+
         /** The last ACK. It passes like any other packet, but gets the megaflow mask of its connection's earlier ones. */
         static final Priority LAST_ACK = Priority.of(UPKEEP, 20);
 

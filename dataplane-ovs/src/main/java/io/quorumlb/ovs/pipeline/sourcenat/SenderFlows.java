@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline.sourcenat;
 
-import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
 import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
@@ -19,6 +18,7 @@ import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
+import io.quorumlb.ovs.pipeline.match.TcpFlags;
 import io.quorumlb.ovs.pipeline.sourcenat.Priorities.SenderPriority;
 import java.util.List;
 
@@ -48,7 +48,8 @@ final class SenderFlows {
             ActionList relay = UnknownRequestFlows.relayUntranslated(intent, family);
             if (!relay.actions().isEmpty()) {
                 Match data = SourceNatState.marked(TcpFlags.data(family), CLOSED, 0);
-                flows.add(SenderPriority.DATA_AFTER_END, SourceNatState.inState(data, 0, 0), COOKIE, relay.apply(), same);
+                flows.add(
+                        SenderPriority.DATA_AFTER_END, SourceNatState.inState(data, 0, 0), COOKIE, relay.apply(), same);
             }
             flows.add(
                     SenderPriority.UPDATE,

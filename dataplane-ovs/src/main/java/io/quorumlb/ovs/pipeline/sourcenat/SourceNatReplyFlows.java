@@ -107,8 +107,8 @@ public final class SourceNatReplyFlows {
                 Match packets = Headers.to(IngressFlows.toNode(port, source.family()), source);
                 EgressFlows.dropExpired(IngressPriority.RELAY_EXPIRED, packets, flows);
                 relay(intent, segment, preferredOwner)
-                        .ifPresent(relay ->
-                                flows.add(IngressPriority.TO_SOURCE, packets, Cookie.of(Cookie.Kind.PEER, 0, 0), relay));
+                        .ifPresent(relay -> flows.add(
+                                IngressPriority.TO_SOURCE, packets, Cookie.of(Cookie.Kind.PEER, 0, 0), relay));
             });
         }
     }
@@ -122,7 +122,8 @@ public final class SourceNatReplyFlows {
                 .flatMap(replication -> replication.senders().stream())
                 .filter(peer -> peer.remote().equals(owner))
                 .findFirst()
-                .map(peer -> new ActionList(new Action.DecTtl()).then(peer.send()).apply());
+                .map(peer ->
+                        new ActionList(new Action.DecTtl()).then(peer.send()).apply());
     }
 
     private static void addSource(SwitchIntent intent, Port port, IpAddress source, FlowList flows) {
@@ -196,9 +197,12 @@ public final class SourceNatReplyFlows {
                 SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
         flows.add(
                 ReplyUpkeepPriority.RESET_AFTER_END,
-                marked(rejection, CLOSED, 0),
+                marked(rejection, CLOSED, 0).with(SourceNatState.closing(false)),
                 SourceNatFlows.RESET_AFTER_END,
-                ControllerLimit.UNKNOWN_PACKETS.byDestination().then(new Action.Controller(SourceNatFlows.HEADER_BYTES)).apply());
+                ControllerLimit.RELEASES
+                        .byDestination()
+                        .then(new Action.Controller(SourceNatFlows.HEADER_BYTES))
+                        .apply());
         if (intent.datapath() == DatapathType.NETDEV) {
             Action answered = SourceNatState.commit(intent.zones().clientSide(), SourceNatState.setUnanswered(false));
             add(

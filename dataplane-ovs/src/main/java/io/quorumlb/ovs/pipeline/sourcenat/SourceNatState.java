@@ -126,6 +126,18 @@ final class SourceNatState {
         return new Action.SetField(Field.CT_LABEL, value ? bit : 0, 0, bit, 0);
     }
 
+    /** Matches the entries with or without {@link ClientSideLayout#LABEL_HIGH_CLOSING}. */
+    static Match.Term closing(boolean value) {
+        long bit = ClientSideLayout.LABEL_HIGH_CLOSING;
+        return new Match.Term(Field.CT_LABEL, value ? bit : 0, 0, bit, 0);
+    }
+
+    /** Returns the action that sets or clears that bit within a commit. */
+    static Action setClosing(boolean value) {
+        long bit = ClientSideLayout.LABEL_HIGH_CLOSING;
+        return new Action.SetField(Field.CT_LABEL, value ? bit : 0, 0, bit, 0);
+    }
+
     /** Returns true if most flows of a listener are one request and one response, which no copy would help. */
     static boolean isSingleExchange(ServedListener listener) {
         return listener.matchesUdp() && isSingleExchange(listener.singlePort().orElse(0));
@@ -166,12 +178,12 @@ final class SourceNatState {
      * Returns the action that changes the client side's mark and tells the controller. Linux raises an event for the
      * change; the userspace datapath needs a packet-in.
      */
-    static Action report(SwitchIntent intent, int set, int clear) {
+    static Action report(SwitchIntent intent, int set, int clear, Action... labels) {
         int zone = intent.zones().clientSide();
+        List<Action> onCommit = new ActionList(mark(set, clear)).then(labels).actions();
         return intent.datapath() == DatapathType.SYSTEM
-                ? commit(zone, mark(set, clear))
-                : new ActionList(new Action.Conntrack(zone, PipelineTable.REPORT.id(), true, List.of(mark(set, clear))))
-                        .cloned();
+                ? new Action.Conntrack(zone, Action.Conntrack.NO_RECIRCULATION, true, onCommit)
+                : new ActionList(new Action.Conntrack(zone, PipelineTable.REPORT.id(), true, onCommit)).cloned();
     }
 
     /** Returns the actions that store the sender's MAC address and the ingress port. */

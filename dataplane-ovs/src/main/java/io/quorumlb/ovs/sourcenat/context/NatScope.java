@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.sourcenat.context;
 
-import io.quorumlb.net.MacAddress;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.COPIED;
@@ -12,6 +11,7 @@ import io.quorumlb.net.ConnectionFilter;
 import io.quorumlb.net.ConnectionReset;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.pipeline.SourceNatRules;

@@ -294,7 +294,9 @@ public final class Resets {
     /** Sends a member's reset, which the switch has translated and withheld, to its client. */
     void passOn(ReportedPacket reset) {
         ClientSide client = reset.clientSide(reset.original(), 0);
-        output.add(context.scope().toClient(client).reset(reset.tuple(), reset.tcp().sequence()));
+        output.add(context.scope()
+                .toClient(client)
+                .reset(reset.tuple(), reset.tcp().sequence()));
     }
 
     /** Sends the probes that are due, and the resets so far. */

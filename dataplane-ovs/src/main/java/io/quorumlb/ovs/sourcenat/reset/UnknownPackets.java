@@ -1,12 +1,12 @@
 package io.quorumlb.ovs.sourcenat.reset;
 
-import io.quorumlb.ovs.sourcenat.copy.Announcer;
 import io.quorumlb.net.RoundTrip;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.sourcenat.context.NatContext;
+import io.quorumlb.ovs.sourcenat.copy.Announcer;
 import io.quorumlb.ovs.sourcenat.copy.CopyStore;
 import io.quorumlb.ovs.sourcenat.peer.NatCopy;
 import io.quorumlb.ovs.sourcenat.peer.NatPeers;
@@ -103,19 +103,25 @@ public final class UnknownPackets {
         } else if (resets.hasEnded(tuple)) {
             resets.reset(packet, tuple);
         } else {
-            hold(tuple, packet, false);
+            var _ = hold(tuple, packet, false);
         }
     }
 
     public void onResetAfterEnd(ReportedPacket reset) {
-        hold(reset.original(), reset, true);
+        if (!hold(reset.original(), reset, true)) {
+            resets.passOn(reset);
+        }
     }
 
-    private void hold(Tuple tuple, ReportedPacket packet, boolean afterEnd) {
+    /** Returns false if the packet is not held. */
+    private boolean hold(Tuple tuple, ReportedPacket packet, boolean afterEnd) {
         Held earlier = held.get(tuple);
-        if (context.scope().isActive() && (earlier != null || held.size() < (afterEnd ? HELD_MAX_AFTER_END : HELD_MAX))) {
-            held.put(tuple, new Held(packet, earlier == null ? context.now() : earlier.since(), afterEnd));
+        boolean fits = earlier != null || held.size() < (afterEnd ? HELD_MAX_AFTER_END : HELD_MAX);
+        if (!fits || !context.scope().isActive()) {
+            return false;
         }
+        held.put(tuple, new Held(packet, earlier == null ? context.now() : earlier.since(), afterEnd));
+        return true;
     }
 
     /** Forgets the packet of a tuple if a connection explains it. Returns true if the packet is still held. */
@@ -126,7 +132,8 @@ public final class UnknownPackets {
     public void step() throws DatapathException {
         Round running = round;
         if (running != null) {
-            running.found.forEach(copy -> List.of(copy.request(), copy.reply()).forEach(tuple -> explain(tuple, copy.isClosed())));
+            running.found.forEach(
+                    copy -> List.of(copy.request(), copy.reply()).forEach(tuple -> explain(tuple, copy.isClosed())));
             // The source port of a closed connection may have a new handshake, whose replies its copy would capture.
             running.found.removeIf(NatCopy::isClosed);
             var _ = CopyStore.store(context, running.found, _ -> {});
@@ -203,7 +210,8 @@ public final class UnknownPackets {
         List<Tuple> unknown = new ArrayList<>();
         for (int index = 0; index < tuples.size(); index++) {
             Optional<NatConnection> found = requests.get(index).isPresent() ? requests.get(index) : replies.get(index);
-            if (found.isEmpty() || explain(tuples.get(index), found.get().client().state().isClosed())) {
+            if (found.isEmpty()
+                    || explain(tuples.get(index), found.get().client().state().isClosed())) {
                 unknown.add(tuples.get(index));
             }
         }

@@ -26,11 +26,13 @@ import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.FlatNetwork;
 import io.quorumlb.ovs.testbed.FlatNode;
 import io.quorumlb.ovs.testbed.TrackingFixture;
+import io.quorumlb.testing.Await;
 import io.quorumlb.testing.Namespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -404,7 +406,9 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         Connection open = connect(net.client(), 80);
         awaitCopied(open);
         Namespace client = net.client().namespace();
-        client.run("nft", "table inet lossy { chain input { type filter hook input priority 0; tcp flags rst,ack / rst,ack drop; }; }");
+        client.run(
+                "nft",
+                "table inet lossy { chain input { type filter hook input priority 0; tcp flags rst,ack / rst,ack drop; }; }");
         try {
             open.server().abort(open.greeting());
             awaitClosed(open.port());
@@ -412,6 +416,32 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
             assertEquals(RESET, open.echo(100));
         } finally {
             client.run("nft", "delete table inet lossy");
+        }
+    }
+
+    /** As after the last record of a TLS client. No controller runs, so the switch itself must pass the reset. */
+    @ParameterizedTest
+    @EnumSource
+    void resetOfTheSecondFinReachesTheClient(IpFamily tested) throws DatapathException {
+        family = tested;
+        serve(pool(1));
+        steer(1, 1);
+        Connection open = connect(net.client(), 80);
+        awaitCopied(open);
+        net.node(1).stopController();
+        Namespace member = open.server().namespace();
+        Supplier<String> socket = () -> net.client().namespace().run("ss", "-Htn", "sport", "=", ":" + open.port());
+        open.server().hangUp(open.greeting());
+        Await.until("the client has the FIN", () -> socket.get().contains("CLOSE-WAIT"));
+        member.run(
+                "nft",
+                "table inet gone { chain input { type filter hook input priority 0; tcp flags & fin != 0 reject with tcp reset; }; }");
+        try {
+            net.client().finish(open.greeting());
+
+            Await.until("the client's socket is gone", () -> socket.get().isBlank());
+        } finally {
+            member.run("nft", "delete table inet gone");
         }
     }
 
