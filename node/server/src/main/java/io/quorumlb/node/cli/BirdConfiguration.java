@@ -28,8 +28,9 @@ record BirdConfiguration(Environment environment) {
     void requireInstalled() throws IOException {
         if (Stream.of("/usr/sbin/bird", "/usr/bin/bird", "/usr/local/sbin/bird")
                 .noneMatch(program -> Files.exists(environment.resolve(Path.of(program))))) {
-            throw new IOException("nothing was changed: a node on a routed network needs BIRD: %s and repeat this command"
-                    .formatted(Distribution.current().birdInstallation()));
+            throw new IOException(
+                    "nothing was changed: a node on a routed network needs BIRD: %s and repeat this command"
+                            .formatted(Distribution.current().birdInstallation()));
         }
     }
 
@@ -40,9 +41,15 @@ record BirdConfiguration(Environment environment) {
      */
     void write(RoutedUplink uplink, Path nodeFile) throws IOException {
         String text = text(uplink);
-        if (List.of("", UNEDITED, statements(text)).contains(statements(read()))) {
+        String present = read();
+        if (List.of("", UNEDITED, statements(text)).contains(statements(present))
+                || present.contains(header(present))) {
             write(file(), text);
-            environment.out().printf("%s: BGP as AS %d with %s%n", file(), uplink.nodeAs(), uplink.routers().values());
+            environment
+                    .out()
+                    .printf(
+                            "%s: BGP as AS %d with %s%n",
+                            file(), uplink.nodeAs(), uplink.routers().values());
             return;
         }
         Path proposal = nodeFile.toAbsolutePath().resolveSibling("bird.conf");
@@ -57,6 +64,16 @@ record BirdConfiguration(Environment environment) {
     /** Returns the AS number in this host's configuration; empty if it defines none. */
     Optional<Long> nodeAs() throws IOException {
         return NODE_AS.matcher(read()).results().findFirst().map(found -> Long.valueOf(found.group(1)));
+    }
+
+    /** Rejects an AS number that a repeated command would ignore. */
+    void requireAs(Optional<Long> wanted) throws IOException {
+        Optional<Long> configured = wanted.isPresent() ? nodeAs() : Optional.empty();
+        if (configured.isPresent() && !configured.equals(wanted)) {
+            throw new IOException(
+                    "nothing was changed: %s %d differs from this node's AS %d; set NODE_AS in %s, run 'birdc configure', and repeat this command"
+                            .formatted(RoutedOptions.NODE_AS, wanted.orElseThrow(), configured.get(), file()));
+        }
     }
 
     private Path file() {
@@ -89,23 +106,27 @@ record BirdConfiguration(Environment environment) {
             text = new String(Objects.requireNonNull(example).readAllBytes(), StandardCharsets.UTF_8);
         }
         String device = "interface \"%s\"".formatted(uplink.interfaceName());
-        text = text.replaceFirst("(?s)# Set the addresses.*?\n\n", "# lbnode wrote this file, and never changes it again.\n\n")
+        text = text.replaceFirst("(?s)# Set the addresses.*?\n\n", "")
                 .replaceFirst("define ROUTER_AS .*\n", "")
                 .replace("as ROUTER_AS;", "external;")
                 .replace("interface \"uplink\"", device);
         IpAddress router6 = uplink.routers().get(IpFamily.IPV6);
         if (router6 != null) {
             text = text.replaceFirst("# For IPv6.*\n", "").replaceAll("(?m)^#(?=define|protocol|  [a-z]|})", "");
-            if (FlatLink.isLinkLocal(router6)) {
-                text = text.replace("local NODE6 as", device + ";\n  local as");
-            }
+            // A host may have automatic addresses too, so the session accepts whichever the router connects to.
+            text = text.replace("local NODE6 as", device + ";\n  local as").replaceFirst("define NODE6 .*\n", "");
+            text = define(text, "ROUTER6", router6.toString());
         }
-        for (IpFamily family : uplink.routers().keySet()) {
-            String version = family == IpFamily.IPV4 ? "4" : "6";
-            text = define(text, "NODE" + version, String.valueOf(uplink.addresses().get(family)));
-            text = define(text, "ROUTER" + version, String.valueOf(uplink.routers().get(family)));
-        }
-        return define(text, "NODE_AS", Long.toString(uplink.nodeAs()));
+        text = define(text, "NODE4", uplink.address().toString());
+        text = define(text, "ROUTER4", String.valueOf(uplink.routers().get(IpFamily.IPV4)));
+        text = define(text, "NODE_AS", Long.toString(uplink.nodeAs()));
+        return header(text) + text;
+    }
+
+    /** Returns the line by which a later init or join recognises that nobody has edited the statements. */
+    private static String header(String text) {
+        return "# lbnode wrote this file (%08x). Once you edit it, lbnode leaves it alone.\n"
+                .formatted(statements(text).hashCode());
     }
 
     private static String define(String text, String name, String value) {

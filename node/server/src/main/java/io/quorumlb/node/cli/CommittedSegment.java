@@ -1,6 +1,5 @@
 package io.quorumlb.node.cli;
 
-import java.util.function.Function;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.net.IpAddress;
@@ -14,6 +13,7 @@ import io.quorumlb.proto.v1.Site;
 import io.quorumlb.proto.v1.WriteOptions;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 
 /** Reads and changes the network's segment through a node that has just started, and retries while it catches up. */
 record CommittedSegment(FlatNode node, ClusterWait waiting) {
@@ -33,8 +33,10 @@ record CommittedSegment(FlatNode node, ClusterWait waiting) {
             var changed = listed.getSegments(0).toBuilder();
             if (changed.getGatewaysList().stream()
                     .noneMatch(gateway -> gateway.getNode().equals(self()))) {
-                addresses.apply(ModelCodec.fromWire(listed.getSegments(0))).forEach(address ->
-                        changed.addGateways(Gateway.newBuilder().setNode(self()).setAddress(address.toString())));
+                addresses
+                        .apply(ModelCodec.fromWire(listed.getSegments(0)))
+                        .forEach(address -> changed.addGateways(
+                                Gateway.newBuilder().setNode(self()).setAddress(address.toString())));
             }
             return node.api()
                     .call(

@@ -1,7 +1,5 @@
 package io.quorumlb.node.cli;
 
-import io.quorumlb.net.IpFamily;
-import java.util.SequencedMap;
 import com.google.protobuf.ByteString;
 import io.quorumlb.ca.Validity;
 import io.quorumlb.consensus.model.NodeId;
@@ -9,6 +7,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.cli.HostControl.Port;
 import io.quorumlb.node.config.NodeConfiguration;
@@ -27,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -125,7 +125,8 @@ final class FlatInit {
                 value(InitFlag.NEXT_HOP, InitAnswers::nextHops).orElseGet(TreeMap::new);
         ClusterPlan plan = routed.prefixes().isEmpty()
                 ? ClusterPlan.of(forwarders, unused, routers, environment.host().get())
-                : ClusterPlan.routed(forwarders, routed.prefixes(), environment.host().get());
+                : ClusterPlan.routed(
+                        forwarders, routed.prefixes(), environment.host().get());
         if (!value(InitFlag.NODE, NodeId::new).orElse(plan.self()).equals(plan.self())) {
             throw new IllegalArgumentException(
                     "--node: this host is node %s; to name the nodes, write --nodes ID=ADDRESS,..."
@@ -221,6 +222,7 @@ final class FlatInit {
 
     /** Rejects arguments that differ from those of the first run, because they would be ignored. */
     private FlatNode requireSameCluster(FlatNode node) throws IOException {
+        new BirdConfiguration(environment).requireAs(routed.nodeAs());
         NodeConfiguration configuration = node.configuration();
         Optional<Segment> segment = node.pendingSegment();
         SortedMap<NodeId, Ipv4Address> forwarders = new TreeMap<>(configuration.nodes());
@@ -234,7 +236,11 @@ final class FlatInit {
                         .flatMap(routers -> routers.values().stream())
                         .allMatch(configuration.uplink().nextHops()::containsValue)
                 && (routed.prefixes().isEmpty()
-                        || segment.map(it -> it.networks().stream().map(Segment.Network::prefix).toList()).stream()
+                        || segment
+                                .map(it -> it.networks().stream()
+                                        .map(Segment.Network::prefix)
+                                        .toList())
+                                .stream()
                                 .allMatch(routed.prefixes()::equals))
                 && (unused.isEmpty()
                         || segment.map(ClusterPlan::unused).stream()

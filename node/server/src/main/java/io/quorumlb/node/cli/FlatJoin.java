@@ -1,12 +1,11 @@
 package io.quorumlb.node.cli;
 
-import java.util.Map;
-import io.quorumlb.net.IpFamily;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.access.AccessSettings;
 import io.quorumlb.node.config.ConfigurationTemplate;
@@ -20,6 +19,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,7 +35,8 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
      *
      * @param routers those that the operator has named, on a routed network
      */
-    ExitCode join(JoinOffer offer, Path file, CredentialFiles access, Map<IpFamily, IpAddress> routers) throws IOException, InterruptedException {
+    ExitCode join(JoinOffer offer, Path file, CredentialFiles access, Map<IpFamily, IpAddress> routers)
+            throws IOException, InterruptedException {
         Segment segment = ModelCodec.fromWire(offer.getSegment());
         OfferedNodes nodes = OfferedNodes.of(offer);
         if (segment.routed()) {
@@ -44,7 +45,8 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
         NodeId self = nodes.self();
         FlatLink link = link(nodes.address(), segment);
         requireValidNow(offer);
-        ConfigurationWizard.PendingFile pending = FlatNode.prepare(environment, file, access.directory(), offer, link, Optional.empty());
+        ConfigurationWizard.PendingFile pending =
+                FlatNode.prepare(environment, file, access.directory(), offer, link, Optional.empty());
         if (offer.getBootstrap()) {
             AddressCheck.require(
                     environment, link, segment, segment.gateways(self), List.of(), nodes.otherForwarders());
@@ -97,7 +99,7 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
     }
 
     /** Continues on a host that an earlier command configured. */
-    ExitCode resume(FlatNode node) throws IOException, InterruptedException {
+    ExitCode resume(FlatNode node, Map<IpFamily, IpAddress> routers) throws IOException, InterruptedException {
         NodeConfiguration configuration = node.configuration();
         String already =
                 "this host is already node %s of cluster %s".formatted(configuration.self(), configuration.clusterId());
@@ -109,6 +111,17 @@ record FlatJoin(Environment environment, JoinClient inviter, List<IpAddress> unu
                 && !inviter.isSignedBy(secured.clientCa())) {
             throw new IOException("nothing was changed: %s, and %s belongs to a cluster with another CA. %s"
                     .formatted(already, inviter.host(), node.startOver()));
+        }
+        if (!configuration.isWitness()) {
+            new BirdConfiguration(environment).requireAs(routed.nodeAs());
+            if (!configuration.uplink().nextHops().values().containsAll(routers.values())) {
+                throw new IOException(
+                        "nothing was changed: %s, with the next hops %s; for --next-hop %s, edit node.yaml and bird.conf, and restart both services"
+                                .formatted(
+                                        already,
+                                        configuration.uplink().nextHops().values(),
+                                        routers.values()));
+            }
         }
         environment.out().printf("Continuing: %s.%n", already);
         return start(node);

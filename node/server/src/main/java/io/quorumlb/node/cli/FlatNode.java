@@ -54,22 +54,28 @@ record FlatNode(Environment environment, Path file, NodeConfiguration configurat
      * @param routed present if the offer's segment is routed
      */
     static ConfigurationWizard.PendingFile prepare(
-            Environment environment, Path file, Path access, JoinOffer offer, FlatLink link, Optional<RoutedUplink> routed) throws IOException {
+            Environment environment,
+            Path file,
+            Path access,
+            JoinOffer offer,
+            FlatLink link,
+            Optional<RoutedUplink> routed)
+            throws IOException {
         Segment segment = ModelCodec.fromWire(offer.getSegment());
         OfferedNodes nodes = OfferedNodes.of(offer);
         SortedMap<IpFamily, IpAddress> routers = new TreeMap<>();
         segment.networks().forEach(it -> it.router().ifPresent(router -> routers.put(router.family(), router)));
         routed.ifPresent(uplink -> routers.putAll(uplink.routers()));
         ConfigurationTemplate template = ConfigurationTemplate.shared(
-                                nodes.self(),
-                                offer.getClusterId(),
-                                nodes.addresses(),
-                                segment.name(),
-                                link.name(),
-                                routers,
-                                access,
-                                environment.host().get().joining(offer).kernelDatapath())
-                        .withWitnesses(nodes.witnesses());
+                        nodes.self(),
+                        offer.getClusterId(),
+                        nodes.addresses(),
+                        segment.name(),
+                        link.name(),
+                        routers,
+                        access,
+                        environment.host().get().joining(offer).kernelDatapath())
+                .withWitnesses(nodes.witnesses());
         ConfigurationWizard.PendingFile pending =
                 ConfigurationWizard.prepare(file, routed.isPresent() ? template.withBgp() : template);
         if (routed.isPresent()) {

@@ -63,8 +63,9 @@ final class InitCommand implements NodeCommand {
     @Option(
             names = RoutedOptions.ROUTED,
             paramLabel = "PREFIX[,PREFIX6]",
-            description = "For hosts in different subnets: a prefix that is on no link, and for dual stack also an IPv6"
-                    + " one. Each node gets an address from it, announces that by BGP, and connects to members from it.")
+            description =
+                    "For hosts in different subnets: a prefix that is on no link, and for dual stack also an IPv6"
+                            + " one. Each node gets an address from it, announces that by BGP, and connects to members from it.")
     private Optional<String> routed = Optional.empty();
 
     @Option(names = RoutedOptions.NODE_AS, paramLabel = "NUMBER", description = RoutedOptions.NODE_AS_HELP)
@@ -73,7 +74,13 @@ final class InitCommand implements NodeCommand {
     @Override
     public ExitCode run(Environment environment) throws IOException, InterruptedException {
         Optional<WitnessOption> third = witness.map(WitnessOption::parse);
-        var flat = new FlatInit(environment, file, InitFlag.given(spec), InitFlag.unused(unused), third, RoutedOptions.parse(routed, nodeAs));
+        var flat = new FlatInit(
+                environment,
+                file,
+                InitFlag.given(spec),
+                InitFlag.unused(unused),
+                third,
+                RoutedOptions.parse(routed, nodeAs));
         if (flat.applies()) {
             return flat.run();
         }

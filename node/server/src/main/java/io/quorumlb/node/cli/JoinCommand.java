@@ -1,8 +1,8 @@
 package io.quorumlb.node.cli;
 
+import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.consensus.raft.LogStart;
 import io.quorumlb.node.config.NodeConfiguration;
 import io.quorumlb.node.config.ValueParsers;
 import io.quorumlb.node.runtime.LogDirectory;
@@ -95,7 +95,7 @@ final class JoinCommand implements NodeCommand {
         });
         Optional<FlatNode> existing = FlatNode.existing(environment, file);
         if (existing.isPresent() && !dedicated) {
-            return flat.resume(existing.get());
+            return flat.resume(existing.get(), routers(given));
         }
         ConfigurationWizard.requireUnused(file);
         var access = new CredentialFiles(
@@ -125,9 +125,14 @@ final class JoinCommand implements NodeCommand {
                         throw new IllegalArgumentException("%s does not apply: %s, and the token supplies the settings"
                                 .formatted(
                                         flag.flag(),
-                                        witness ? "this node is a witness" : "this cluster is on a %s network".formatted(ownRouter ? "routed" : "flat")));
+                                        witness
+                                                ? "this node is a witness"
+                                                : "this cluster is on a %s network"
+                                                        .formatted(ownRouter ? "routed" : "flat")));
                     });
-            return witness ? flat.joinAsWitness(offer, file, access, home) : flat.join(offer, file, access, routers(given));
+            return witness
+                    ? flat.joinAsWitness(offer, file, access, home)
+                    : flat.join(offer, file, access, routers(given));
         }
         if (!unused.isEmpty()) {
             throw new IllegalArgumentException(

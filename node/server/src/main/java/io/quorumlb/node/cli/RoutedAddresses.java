@@ -22,7 +22,11 @@ final class RoutedAddresses {
     /** Returns the segment of a new cluster, with gateway addresses in the order of the nodes. */
     static Segment segment(List<IpPrefix> prefixes, Collection<NodeId> nodes) {
         return new Segment(
-                0, SEGMENT, prefixes.stream().map(prefix -> network(prefix, nodes)).toList(), true, ObjectMeta.NONE);
+                0,
+                SEGMENT,
+                prefixes.stream().map(prefix -> network(prefix, nodes)).toList(),
+                true,
+                ObjectMeta.NONE);
     }
 
     private static Segment.Network network(IpPrefix prefix, Collection<NodeId> nodes) {

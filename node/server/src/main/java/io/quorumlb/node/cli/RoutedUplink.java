@@ -1,7 +1,6 @@
 package io.quorumlb.node.cli;
 
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Ipv4Address;
@@ -13,14 +12,9 @@ import java.util.TreeMap;
 /**
  * A host's attachment to a routed network.
  *
- * @param addresses the host's address in each family of the segment
- * @param routers its next hop in each of them, which is also its BGP neighbour
+ * @param routers its next hop in each family of the segment, which is also its BGP neighbour
  */
-record RoutedUplink(
-        String interfaceName,
-        SortedMap<IpFamily, IpAddress> addresses,
-        SortedMap<IpFamily, IpAddress> routers,
-        long nodeAs) {
+record RoutedUplink(String interfaceName, Ipv4Address address, SortedMap<IpFamily, IpAddress> routers, long nodeAs) {
     /**
      * Detects the attachment, and checks that the host can be a node of the segment.
      *
@@ -32,19 +26,18 @@ record RoutedUplink(
             throws IOException {
         requireOffLink(link, segment);
         var uplink = new RoutedUplink(
-                link.name(),
-                new TreeMap<>(Map.of(IpFamily.IPV4, address)),
-                new TreeMap<>(),
-                options.nodeAs().orElse(RoutedOptions.DEFAULT_AS));
+                link.name(), address, new TreeMap<>(), options.nodeAs().orElse(RoutedOptions.DEFAULT_AS));
         for (IpFamily family : IpFamily.values()) {
             IpAddress router = named.get(family);
             if (router != null && !link.isNeighbour(router)) {
-                throw new IllegalArgumentException("--next-hop: %s is no neighbour on %s; give this host's own router"
-                        .formatted(router, link));
+                throw new IllegalArgumentException(
+                        "--next-hop: %s is no neighbour on %s; give this host's own router".formatted(router, link));
             }
             // The tunnels between the nodes use IPv4.
-            if (family == IpFamily.IPV4 || router != null || segment.network(family).isPresent()) {
-                uplink.addresses.putIfAbsent(family, ownAddress(link, family));
+            if (family == IpFamily.IPV4
+                    || router != null
+                    || segment.network(family).isPresent()) {
+                requireAddress(link, family);
                 uplink.routers.put(family, router != null ? router : detectRouter(link, family));
             }
         }
@@ -62,14 +55,12 @@ record RoutedUplink(
         }
     }
 
-    private static IpAddress ownAddress(FlatLink link, IpFamily family) throws IOException {
-        return link.addresses().stream()
-                .map(InterfacePrefix::address)
-                .filter(own -> own.family() == family)
-                .findFirst()
-                .orElseThrow(() -> new IOException(
-                        "nothing was changed: the cluster uses %s, but this host has only %s; give it such an address, and repeat this command"
-                                .formatted(family.label(), link)));
+    private static void requireAddress(FlatLink link, IpFamily family) throws IOException {
+        if (link.addresses().stream().noneMatch(own -> own.address().family() == family)) {
+            throw new IOException(
+                    "nothing was changed: the cluster uses %s, but this host has only %s; give it such an address, and repeat this command"
+                            .formatted(family.label(), link));
+        }
     }
 
     private static IpAddress detectRouter(FlatLink link, IpFamily family) throws IOException {

@@ -93,7 +93,17 @@ public record ConfigurationTemplate(
             Path access,
             boolean kernelDatapath) {
         SortedMap<String, Link> links = new TreeMap<>(Map.of(linkName, new Link(interfaceName, new TreeSet<>())));
-        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath, new TreeSet<>(), Optional.empty(), false);
+        return new ConfigurationTemplate(
+                self,
+                cluster,
+                nodes,
+                links,
+                nextHops,
+                access,
+                kernelDatapath,
+                new TreeSet<>(),
+                Optional.empty(),
+                false);
     }
 
     /** Returns the file of a witness. */
@@ -110,12 +120,14 @@ public record ConfigurationTemplate(
 
     /** Returns a copy that lists some of its nodes as witnesses. */
     public ConfigurationTemplate withWitnesses(SortedSet<NodeId> others) {
-        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath, others, home, bgp);
+        return new ConfigurationTemplate(
+                self, cluster, nodes, links, nextHops, access, kernelDatapath, others, home, bgp);
     }
 
     /** Returns a copy with the section {@code announce}. */
     public ConfigurationTemplate withBgp() {
-        return new ConfigurationTemplate(self, cluster, nodes, links, nextHops, access, kernelDatapath, witnesses, home, true);
+        return new ConfigurationTemplate(
+                self, cluster, nodes, links, nextHops, access, kernelDatapath, witnesses, home, true);
     }
 
     private boolean applies(ConfigurationField<?> field) {

@@ -1,14 +1,14 @@
 package io.quorumlb.node.doctor;
 
-import io.quorumlb.linux.network.InterfaceCounters;
-import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.linux.LinuxException;
+import io.quorumlb.linux.network.InterfaceCounters;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.query.RoutedPaths;
 import io.quorumlb.node.core.query.RoutedPaths.Probe;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.neighbour.EchoSender;
 import io.quorumlb.ovs.packet.EchoBurst;
 import io.quorumlb.proto.v1.Examination;

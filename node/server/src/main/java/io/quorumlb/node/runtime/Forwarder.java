@@ -1,6 +1,5 @@
 package io.quorumlb.node.runtime;
 
-import io.quorumlb.node.doctor.RoutedPathCheck;
 import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.raft.RaftStartException;
 import io.quorumlb.consensus.raft.RatisLog;
@@ -32,6 +31,7 @@ import io.quorumlb.node.doctor.KernelLimitFindings;
 import io.quorumlb.node.doctor.LinkFirewallCheck;
 import io.quorumlb.node.doctor.MembershipFindings;
 import io.quorumlb.node.doctor.NftablesFindings;
+import io.quorumlb.node.doctor.RoutedPathCheck;
 import io.quorumlb.node.doctor.SourcePortFindings;
 import io.quorumlb.node.limits.KernelLimits;
 import io.quorumlb.node.peer.SourceNatTable;

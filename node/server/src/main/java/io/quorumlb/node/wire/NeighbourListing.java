@@ -30,8 +30,7 @@ public final class NeighbourListing {
 
     /** Returns this node's neighbours. */
     public static ListNeighboursResponse of(NodeState state, MonotonicTime now) {
-        SortedMap<IpAddress, List<String>> members =
-                membersByAddress(state);
+        SortedMap<IpAddress, List<String>> members = membersByAddress(state);
         var response = ListNeighboursResponse.newBuilder()
                 .setAnsweredBy(state.settings().self().value());
         state.neighbours(now)
@@ -41,7 +40,7 @@ public final class NeighbourListing {
     }
 
     private static SortedMap<IpAddress, List<String>> membersByAddress(NodeState state) {
-Model model = state.cluster().model();
+        Model model = state.cluster().model();
         SortedMap<IpAddress, List<String>> members = new TreeMap<>();
         for (Member member : model.members().values()) {
             if (!member.retired() && !model.isPortPool(member.poolId())) {

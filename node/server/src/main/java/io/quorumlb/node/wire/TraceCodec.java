@@ -1,6 +1,5 @@
 package io.quorumlb.node.wire;
 
-import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Listener;
@@ -17,6 +16,7 @@ import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.query.NodeTrace;
+import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.pipeline.trace.PacketPath;
 import io.quorumlb.proto.v1.Forwarding;
@@ -67,7 +67,7 @@ public final class TraceCodec {
 
     /** Encodes a node's trace of a packet, adding the object names and the owner of the packet's VIP. */
     public static io.quorumlb.proto.v1.NodeTrace toWire(NodeTrace trace, Tuple packet, NodeState state) {
-ClusterState cluster = state.cluster();
+        ClusterState cluster = state.cluster();
         VipOwner owner = cluster.vipOwners().get(packet.destination());
         return toWire(trace, state).toBuilder()
                 .setVipOwner(owner == null ? "" : owner.node().value())
@@ -83,7 +83,7 @@ ClusterState cluster = state.cluster();
 
     /** Encodes a node's trace, adding the object names from the model. */
     public static io.quorumlb.proto.v1.NodeTrace toWire(NodeTrace trace, NodeState state) {
-Model model = state.cluster().model();
+        Model model = state.cluster().model();
         var message = io.quorumlb.proto.v1.NodeTrace.newBuilder()
                 .setNode(trace.node().value())
                 .setGeneration(trace.generation())
@@ -136,7 +136,7 @@ Model model = state.cluster().model();
     }
 
     private static void addNames(PacketPath path, NodeState state, io.quorumlb.proto.v1.NodeTrace.Builder message) {
-Model model = state.cluster().model();
+        Model model = state.cluster().model();
         path.listener()
                 .ifPresent(id -> model.listeners()
                         .find(id)
@@ -155,8 +155,8 @@ Model model = state.cluster().model();
                             .flatMap(Pool::dns)
                             .ifPresent(source -> message.setDnsName(source.name()));
                     IpAddress nextHop = model.nextHop(member, state.settings().nextHops());
-if (!nextHop.equals(member.key().address())) {
-message.setRouter(nextHop.toString());
+                    if (!nextHop.equals(member.key().address())) {
+                        message.setRouter(nextHop.toString());
                     }
                     model.segments().find(member.segmentId()).ifPresent(segment -> message.setSegment(segment.name()));
                 }));

@@ -292,9 +292,7 @@ final class StandaloneNode implements AutoCloseable {
     }
 
     private NodeTrace traced(TracedPacket packet) {
-        return TraceCodec.toWire(
-                tracing.trace(TraceCodec.fromWire(packet)),
-                watch.current());
+        return TraceCodec.toWire(tracing.trace(TraceCodec.fromWire(packet)), watch.current());
     }
 
     private void run() {

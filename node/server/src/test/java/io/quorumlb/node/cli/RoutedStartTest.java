@@ -89,12 +89,17 @@ class RoutedStartTest {
         expect(second, join, 0, "Node n2 is running and waits for 10.3.0.11");
 
         NodeConfiguration configuration = ConfigurationFile.load(second.path("node.yaml"));
-        assertEquals("[10.2.0.10, fe80::1]", configuration.uplink().nextHops().values().toString());
-        assertEquals(configuration.uplink().attachment(), configuration.segments().get("fabric"));
+        assertEquals(
+                "[10.2.0.10, fe80::1]",
+                configuration.uplink().nextHops().values().toString());
+        assertEquals(
+                configuration.uplink().attachment(), configuration.segments().get("fabric"));
         assertTrue(configuration.announce().isPresent());
         assertTrue(segment(second).routed());
         assertEquals(segment(first), segment(second));
-        assertEquals("[10.99.1.2, fd00:99::2]", segment(second).gateways(new NodeId("n2")).toString());
+        assertEquals(
+                "[10.99.1.2, fd00:99::2]",
+                segment(second).gateways(new NodeId("n2")).toString());
         assertHas(
                 birdFile(second),
                 "\ndefine NODE4 = 10.2.0.11;\ndefine NODE_AS = 4200000001;\ndefine ROUTER4 = 10.2.0.10;\n",
@@ -102,7 +107,7 @@ class RoutedStartTest {
                 "interface \"eth0\" { interval",
                 "neighbor ROUTER4 external;",
                 "interface \"eth0\";\n  local as NODE_AS;\n  neighbor ROUTER6 external;");
-        assertHas(birdFile(first), "\ndefine NODE6 = fd00:1::11;", "\n  local NODE6 as NODE_AS;");
+        assertHas(birdFile(first), "\ndefine ROUTER6 = fd00:1::1;", "\n  local as NODE_AS;");
     }
 
     @Test
@@ -110,11 +115,17 @@ class RoutedStartTest {
     void birdAcceptsTheWrittenConfigurations() throws Exception {
         String bird = Prerequisites.program("bird").toString();
         expect(second, init(DUAL_STACK), 0, "Node n2 is running");
-        expect(third, "init --nodes 10.3.0.11,10.4.0.11 --routed 10.98.0.0/30 --next-hop 10.3.0.1", 0, "BGP as AS 65001");
+        expect(
+                third,
+                "init --nodes 10.3.0.11,10.4.0.11 --routed 10.98.0.0/30 --next-hop 10.3.0.1",
+                0,
+                "BGP as AS 65001");
         for (FlatHost host : network) {
             Path file = birdFile(host);
             write(file, Files.readString(file).replaceAll("/run/quorumlb/vips6?.conf", "/dev/null"));
-            Process check = new ProcessBuilder(bird, "-p", "-c", file.toString()).redirectErrorStream(true).start();
+            Process check = new ProcessBuilder(bird, "-p", "-c", file.toString())
+                    .redirectErrorStream(true)
+                    .start();
             assertEquals("", new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
         }
     }
@@ -150,6 +161,18 @@ class RoutedStartTest {
         assertFalse(Files.exists(third.path("node.yaml")));
         write(third.path(BIRD), "");
         expect(third, join + " --next-hop 10.3.0.1", 0, "BGP as AS 65001 with [10.3.0.1]");
+        expect(third, join + " --node-as 64512", 1, "--node-as 64512 differs from this node's AS 65001");
+        expect(third, join + " --next-hop 10.3.0.2", 1, "with the next hops [10.3.0.1]");
+        expect(first, INIT + " --node-as 64512", 1, "set NODE_AS in");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"65001, BGP as AS 65001 with [10.2.0.10]", "64512, has your own settings and was not changed"})
+    void fileOfAnEarlierAttemptIsReplacedUnlessItWasEdited(String nodeAs, String message) throws Exception {
+        String join = init(INIT);
+        write(birdFile(second), Files.readString(birdFile(first)).replace("65001", nodeAs));
+
+        expect(second, join, 0, message);
     }
 
     @Test
@@ -200,7 +223,11 @@ class RoutedStartTest {
         FlatHost added = host(List.of("10.4.0.1"), "10.4.0.11/24");
         var offered = ModelCodec.toWire(segment(first));
         List<ClusterNode> nodes = List.of(
-                ClusterNode.newBuilder().setId("n1").setAddress("10.1.0.11").setDisk("d1").build(),
+                ClusterNode.newBuilder()
+                        .setId("n1")
+                        .setAddress("10.1.0.11")
+                        .setDisk("d1")
+                        .build(),
                 ClusterNode.newBuilder().setId("n4").setAddress("10.4.0.11").build());
         added.log.add(new FlatHost.Committed(
                 nodes,

@@ -134,8 +134,8 @@ public final class ExplainHandler {
         Model model = state.cluster().model();
         response.setForwarding(WireEnums.FORWARDING.toWire(pool.forwarding()));
         IpAddress nextHop = model.nextHop(member, state.settings().nextHops());
-if (!nextHop.equals(member.key().address())) {
-response.setRouter(nextHop.toString());
+        if (!nextHop.equals(member.key().address())) {
+            response.setRouter(nextHop.toString());
         }
         if (pool.probesVips()) {
 
