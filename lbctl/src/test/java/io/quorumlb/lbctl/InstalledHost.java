@@ -1,12 +1,12 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.testing.Repository;
-import io.quorumlb.node.setup.Distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.node.setup.Distribution;
 import io.quorumlb.ovs.testbed.FlatHost;
 import io.quorumlb.ovs.testbed.PrivateSwitch;
 import io.quorumlb.testing.OvsTools;
+import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -79,7 +79,8 @@ final class InstalledHost implements AutoCloseable {
     void startBird() throws IOException {
         Redirect log = Redirect.appendTo(directory.resolve("bird.log").toFile());
         daemons.add(spawn(List.of("bird", "-f"), log));
-        daemons.add(spawn(List.of(Repository.path("node/src/main/libexec/lbnode-watchdog").toString()), log));
+        daemons.add(spawn(
+                List.of(Repository.path("node/src/main/libexec/lbnode-watchdog").toString()), log));
     }
 
     FlatHost host() {
@@ -132,7 +133,8 @@ final class InstalledHost implements AutoCloseable {
 
     private Process spawn(List<String> program, Redirect output) throws IOException {
         String bird = Files.exists(directory.resolve(BIRD_FILE))
-                ? "mount --bind $0/%s %s; ".formatted(BIRD_FILE, Distribution.current().birdFile())
+                ? "mount --bind $0/%s %s; "
+                        .formatted(BIRD_FILE, Distribution.current().birdFile())
                 : "";
         // 'ip netns exec' has already given the process its own mount namespace.
         List<String> command = new ArrayList<>(host.namespace()

@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl;
 
-import io.quorumlb.proto.v1.ListSegmentsResponse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -10,6 +9,7 @@ import io.quorumlb.proto.v1.Forwarding;
 import io.quorumlb.proto.v1.ListListenersResponse;
 import io.quorumlb.proto.v1.ListMembersResponse;
 import io.quorumlb.proto.v1.ListPoolsResponse;
+import io.quorumlb.proto.v1.ListSegmentsResponse;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.Pool;
 import io.quorumlb.testing.Prerequisites;

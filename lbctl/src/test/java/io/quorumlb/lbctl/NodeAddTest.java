@@ -140,11 +140,16 @@ class NodeAddTest {
 
         Segment fabric = lan.toBuilder().setRouted(true).build();
         node.reset()
-                .answers("ListNodes", ListNodesResponse.newBuilder().addNodes(N1).build())
-                .answers("ListSegments", ListSegmentsResponse.newBuilder().addSegments(fabric).build())
+                .answers(
+                        "ListNodes", ListNodesResponse.newBuilder().addNodes(N1).build())
+                .answers(
+                        "ListSegments",
+                        ListSegmentsResponse.newBuilder().addSegments(fabric).build())
                 .answers("AddNode", AddNodeResponse.getDefaultInstance())
                 .answers("GetClusterStatus", GetClusterStatusResponse.getDefaultInstance())
-                .answers("OfferJoin", OfferJoinResponse.newBuilder().setNode("n1").build());
+                .answers(
+                        "OfferJoin",
+                        OfferJoinResponse.newBuilder().setNode("n1").build());
         CommandResult routed = CommandResult.at(node, "node add n5 --address 10.5.0.11 --ca " + ca)
                 .endsWith(ExitCode.SUCCESS);
         command = Pattern.compile("lbnode join 192.0.2.11/(\\S+)\n").matcher(routed.err());

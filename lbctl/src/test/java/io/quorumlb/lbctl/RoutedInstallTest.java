@@ -46,7 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RoutedInstallTest {
     private static final String GUIDE = "getting-started/install-routed.md";
     private static final IpAddress VIP = IpAddress.parse("203.0.113.10");
-    private static final Pattern ROUTED_CODE = Pattern.compile("peer-tunnel-broken|gateway-unrouted|routed-setup-incomplete");
+    private static final Pattern ROUTED_CODE =
+            Pattern.compile("peer-tunnel-broken|gateway-unrouted|routed-setup-incomplete");
 
     private final Deque<Runnable> cleanups = new ArrayDeque<>();
     private final List<RoutedNetwork> racks = new ArrayList<>();
@@ -72,8 +73,15 @@ class RoutedInstallTest {
         for (int rack = 1; rack <= 2; rack++) {
             racks.get(rack - 1).host("be" + rack, rack, 21).serve(8080);
         }
-        await("the leaves' routes", () -> racks.stream().allMatch(rack -> rack.router().ip("route").lines()
-                .filter(route -> route.matches("10\\.[1239]\\.0\\.0/24 .*")).count() == 4));
+        await(
+                "the leaves' routes",
+                () -> racks.stream()
+                        .allMatch(rack -> rack.router()
+                                        .ip("route")
+                                        .lines()
+                                        .filter(route -> route.matches("10\\.[1239]\\.0\\.0/24 .*"))
+                                        .count()
+                                == 4));
 
         String init = documented("4. Start the first node", 1);
         install(n1, init);
@@ -82,7 +90,9 @@ class RoutedInstallTest {
         assertEquals(documented("5. Join the other hosts", 1), join.replaceFirst("/.*", "/TOKEN"));
         install(hosts.get(1), join);
         install(hosts.get(2), join);
-        await("the segment", () -> hosts.get(2).attempt("lbctl segment list").out().contains("fabric"));
+        await(
+                "the segment",
+                () -> hosts.get(2).attempt("lbctl segment list").out().contains("fabric"));
         succeed("lbctl cluster status");
         String last = hosts.get(2).configure(join);
         assertTrue(last.contains("Cluster lb is running"), last);
@@ -130,11 +140,13 @@ class RoutedInstallTest {
     }
 
     private void startSpine() throws IOException {
-        var text = new StringBuilder(
-                documented("1. Configure the leaves", 9).replaceFirst("(?s)protocol bgp spine.*", "").replace("65109", "65100"));
+        var text = new StringBuilder(documented("1. Configure the leaves", 9)
+                .replaceFirst("(?s)protocol bgp spine.*", "")
+                .replace("65109", "65100"));
         for (int rack = 1; rack <= racks.size(); rack++) {
-            text.append("protocol bgp from peer { neighbor 10.0.%1$d.2 as 6510%1$d; ipv4 { import all; export all; }; }\n"
-                    .formatted(rack));
+            text.append(
+                    "protocol bgp from peer { neighbor 10.0.%1$d.2 as 6510%1$d; ipv4 { import all; export all; }; }\n"
+                            .formatted(rack));
         }
         startBird(spine, "spine", text.toString());
     }
@@ -190,7 +202,12 @@ class RoutedInstallTest {
         await(text, () -> {
             String output = n1.attempt("lbctl doctor").out();
             return output.contains(text)
-                    && ROUTED_CODE.matcher(output).results().map(found -> found.group()).toList().equals(List.of(codes));
+                    && ROUTED_CODE
+                            .matcher(output)
+                            .results()
+                            .map(found -> found.group())
+                            .toList()
+                            .equals(List.of(codes));
         });
     }
 
@@ -202,7 +219,11 @@ class RoutedInstallTest {
         List<FlatHost.Greeting> greetings = new ArrayList<>();
         await("connections from every gateway address", () -> {
             greetings.add(client.connect(VIP, 80));
-            return greetings.stream().map(greeting -> greeting.client().toString()).distinct().sorted().toList()
+            return greetings.stream()
+                    .map(greeting -> greeting.client().toString())
+                    .distinct()
+                    .sorted()
+                    .toList()
                     .equals(List.of("10.99.1.1", "10.99.1.2", "10.99.1.3"));
         });
         greetings.forEach(greeting -> assertEquals(FlatHost.OK, client.echo(greeting, 10_000)));

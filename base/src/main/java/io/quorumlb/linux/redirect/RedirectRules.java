@@ -1,6 +1,5 @@
 package io.quorumlb.linux.redirect;
 
-import io.quorumlb.net.Tunnel;
 import io.quorumlb.linux.network.NetworkDevice;
 import io.quorumlb.linux.redirect.U32Filter.Chain;
 import io.quorumlb.linux.redirect.U32Filter.Hook;
@@ -10,6 +9,7 @@ import io.quorumlb.linux.redirect.U32Filter.Mirred;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Tunnel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

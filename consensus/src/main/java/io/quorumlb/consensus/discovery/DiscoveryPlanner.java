@@ -201,7 +201,7 @@ public final class DiscoveryPlanner {
             Optional<Segment> segment = state.model()
                     .segmentOf(key.address())
                     .or(() -> source().segment().flatMap(state.model()::segment))
-.or(state.model()::routedSegment);
+                    .or(state.model()::routedSegment);
             if (segment.isEmpty()) {
                 skipped.put(key, "the address is in no segment (dns.segment names one whose router leads to it)");
             } else if (isReserved(segment.get(), key.address())) {

@@ -172,7 +172,8 @@ public final class ForwardingInference {
     }
 
     private List<String> warnings() {
-        String consequence = "members see a node's address instead of the client's; forwarding direct or tunnel keeps it";
+        String consequence =
+                "members see a node's address instead of the client's; forwarding direct or tunnel keeps it";
         if (switched.size() > LISTED_MAX) {
             return List.of("%d pools, among them %s, get forwarding source_nat, because nat cannot work there: %s"
                     .formatted(switched.size(), switched.firstKey(), consequence));

@@ -1,7 +1,5 @@
 package io.quorumlb.consensus.manifest;
 
-import io.quorumlb.net.IpFamily;
-import java.util.stream.Stream;
 import io.quorumlb.consensus.machine.command.Command.CreateMember;
 import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Model;
@@ -9,11 +7,13 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.SegmentChoice;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Fills in the segments that a manifest's members leave empty. */
 public final class SegmentInference {
@@ -64,8 +64,8 @@ public final class SegmentInference {
                 segment.networks().stream()
                         .map(network -> InterfacePrefix.parse(network.prefix().toString()))
                         .toList(),
-                Stream.of(IpFamily.values()).filter(segment::hasRouter)
-                        .toList(), segment.routed());
+                Stream.of(IpFamily.values()).filter(segment::hasRouter).toList(),
+                segment.routed());
     }
 
     private String segmentOf(CreateMember entry) {

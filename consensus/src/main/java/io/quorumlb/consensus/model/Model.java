@@ -1,6 +1,5 @@
 package io.quorumlb.consensus.model;
 
-import java.util.Map;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -9,6 +8,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;

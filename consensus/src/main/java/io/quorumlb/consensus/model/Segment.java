@@ -1,12 +1,12 @@
 package io.quorumlb.consensus.model;
 
-import java.util.Map;
 import io.quorumlb.net.InvalidFieldException;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -229,8 +229,8 @@ public record Segment(int id, String name, List<Network> networks, boolean route
     /** Returns a copy in which the gateway and source addresses of one node belong to another. */
     public Segment withGatewaysMoved(NodeId from, NodeId to) {
         return withNetworks(networks.stream()
-                        .map(network -> network.withNodeReplaced(from, to))
-                        .toList());
+                .map(network -> network.withNodeReplaced(from, to))
+                .toList());
     }
 
     /** Returns true if one of the networks contains the address. */
@@ -291,7 +291,9 @@ public record Segment(int id, String name, List<Network> networks, boolean route
 
     /** Returns true if the segment leads to members of an address family outside its prefix. */
     public boolean hasRouter(IpFamily family) {
-        return network(family).filter(network -> routed || network.router().isPresent()).isPresent();
+        return network(family)
+                .filter(network -> routed || network.router().isPresent())
+                .isPresent();
     }
 
     /** Returns true if the nodes reach an address through a router. */

@@ -113,7 +113,9 @@ final class RandomObjects {
             networks.add(network(third, IpFamily.IPV6));
         }
         boolean routed = third == NAMES - 1
-                && networks.stream().allMatch(network -> network.router().isEmpty() && network.gateways().size() == 3);
+                && networks.stream()
+                        .allMatch(network ->
+                                network.router().isEmpty() && network.gateways().size() == 3);
         return new Segment(0, name("s"), networks, routed, meta());
     }
 

@@ -13,7 +13,8 @@ import io.quorumlb.net.IpAddress;
  * @param standIn its address on the probe network, for the packets that pass the switch on their way to or from the tunnel
  * @param destination the remote address on the kernel datapath, where the host routes the outer packets; else the stand-in
  */
-public record PeerTunnel(int port, int key, IpAddress local, IpAddress remote, IpAddress standIn, IpAddress destination) {
+public record PeerTunnel(
+        int port, int key, IpAddress local, IpAddress remote, IpAddress standIn, IpAddress destination) {
     private static final long GOLDEN_RATIO = 0x9e37_79b9_7f4a_7c15L;
     private static final int KEY_BITS = 24;
 

@@ -1,13 +1,13 @@
 package io.quorumlb.ovs.connection;
 
-import io.quorumlb.ovs.flow.Field;
-import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.net.Ipv4Address;
-import io.quorumlb.net.Tunnel;
-import java.util.stream.Stream;
-import java.util.Optional;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.Tunnel;
+import io.quorumlb.ovs.flow.Action;
+import io.quorumlb.ovs.flow.Field;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How a switch exchanges copies of connections with the other nodes.
@@ -60,7 +60,8 @@ public record Replication(long tag, List<Peer> receivers, List<Peer> senders, bo
             return tunnel.<List<Action>>map(through -> List.of(
                             new Action.SetField(Field.ETH_DST, Tunnel.PEER_MAC.value()),
                             new Action.SetField(
-                                    Field.TUN_DST, Integer.toUnsignedLong(((Ipv4Address) through.destination()).bits())),
+                                    Field.TUN_DST,
+                                    Integer.toUnsignedLong(((Ipv4Address) through.destination()).bits())),
                             new Action.SetField(Field.TUN_ID, through.key()),
                             new Action.Output(through.port())))
                     .orElseGet(() -> List.of(new Action.Output(port)));

@@ -1,9 +1,7 @@
 package io.quorumlb.ovs.install;
 
-import io.quorumlb.net.IpAddress;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.Action;
-import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.openflow.IncomingFrame;
 import io.quorumlb.ovs.openflow.OutgoingFrame;
@@ -60,7 +58,8 @@ final class FragmentForwarder {
         if (FragmentFlows.mayBeSeparated(received.cookie())
                 && buffer.lacksFirst(fragment.get().packet())) {
             intent.replication()
-                    .ifPresent(replication -> responses.addAll(relay(fragment.get(), replication.receivers(), nowNanos)));
+                    .ifPresent(
+                            replication -> responses.addAll(relay(fragment.get(), replication.receivers(), nowNanos)));
         }
         responses.addAll(Collections.nCopies(buffer.takeFailures(COUNTED_MAX), count(Cookie.Kind.REASSEMBLY_FAILED)));
         return Collections.unmodifiableList(responses);

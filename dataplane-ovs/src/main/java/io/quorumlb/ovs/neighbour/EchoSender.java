@@ -108,7 +108,8 @@ public final class EchoSender implements AutoCloseable {
         EchoBurst burst = replies.burst;
         sequence = (sequence + 1) & SEQUENCE_MASK;
         int token = identifier << Short.SIZE | sequence;
-        byte[] frame = new EchoRequest(burst.mac(), mac, burst.source(), burst.target(), token, burst.hopLimit()).bytes(size);
+        byte[] frame =
+                new EchoRequest(burst.mac(), mac, burst.source(), burst.target(), token, burst.hopLimit()).bytes(size);
         PacketSocket socket = socket(burst.target().family());
         long sentAt = System.nanoTime();
         try {

@@ -14,7 +14,8 @@ import java.util.List;
  * @param sizes the IP packet size of each further request, at most the interface's MTU
  * @param hopLimit the TTL of the requests
  */
-public record EchoBurst(IpAddress source, IpAddress target, MacAddress mac, int small, List<Integer> sizes, int hopLimit) {
+public record EchoBurst(
+        IpAddress source, IpAddress target, MacAddress mac, int small, List<Integer> sizes, int hopLimit) {
     /** The time that the replies have. */
     public static final Duration TIMEOUT = Duration.ofMillis(300);
 

@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param token the identifier and sequence number, which the reply repeats
  * @param hopLimit the TTL, 1..255
  */
-public record EchoRequest(MacAddress destination, MacAddress source, IpAddress sender, IpAddress target, int token, int hopLimit) {
+public record EchoRequest(
+        MacAddress destination, MacAddress source, IpAddress sender, IpAddress target, int token, int hopLimit) {
     private static final int ICMP = 1;
     private static final int ICMPV6 = 58;
     private static final int IPV4_HEADER_BYTES = 20;

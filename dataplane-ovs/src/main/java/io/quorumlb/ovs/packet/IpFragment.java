@@ -166,9 +166,13 @@ public final class IpFragment {
             boolean more = !last || at + length < source.length;
             var part = new FrameWriter(payloadAt + length).octets(Arrays.copyOf(source, header));
             if (!ipv4) {
-                part = part.octet(nextHeader).octet(0).uint16(position | (more ? 1 : 0)).uint32(id);
+                part = part.octet(nextHeader)
+                        .octet(0)
+                        .uint16(position | (more ? 1 : 0))
+                        .uint32(id);
             }
-            byte[] frame = part.octets(Arrays.copyOfRange(source, at, at + length)).frame();
+            byte[] frame =
+                    part.octets(Arrays.copyOfRange(source, at, at + length)).frame();
             frames.add(
                     ipv4
                             ? finishIpv4(frame, (position / UNIT) | (more ? MORE_IPV4 : 0))

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.install;
 
-import java.nio.ByteBuffer;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.ovs.packet.IpFragment;
 import io.quorumlb.ovs.testbed.TestFragments;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.kernel;
 
-import io.quorumlb.ovs.pipeline.tunnel.RoutedPacketsTest;
 import io.quorumlb.ovs.install.KernelSlotMarksTest;
 import io.quorumlb.ovs.install.LeaseGateTest;
 import io.quorumlb.ovs.neighbour.AnnouncementPacketsTest;
@@ -36,6 +35,7 @@ import io.quorumlb.ovs.pipeline.sourcenat.SourceNatResetPacketsTest;
 import io.quorumlb.ovs.pipeline.sourcenat.SourceNatSocketsPacketsTest;
 import io.quorumlb.ovs.pipeline.tracking.ConnectionTablePacketsTest;
 import io.quorumlb.ovs.pipeline.tracking.SweepPacketsTest;
+import io.quorumlb.ovs.pipeline.tunnel.RoutedPacketsTest;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.quorumlb.ovs.pipeline;
 
-import io.quorumlb.net.ProbeNetwork;
-import io.quorumlb.ovs.connection.PeerTunnel;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
@@ -16,12 +14,14 @@ import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.PrefixSet;
+import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.net.Tunnel;
 import io.quorumlb.net.TunnelType;
 import io.quorumlb.ovs.connection.ClientAffinity;
 import io.quorumlb.ovs.connection.ListenerHandover;
+import io.quorumlb.ovs.connection.PeerTunnel;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.ConntrackZones;
@@ -160,7 +160,8 @@ final class RandomIntents {
                 new TreeSet<>(
                         PEERS.stream().map(peer -> mac(network, 10 + peer)).toList()),
                 byFamily(some(FAMILIES), _ -> mac(network, 1)),
-                byFamily(FAMILIES, family -> prefix(family, network)), isRouted(network));
+                byFamily(FAMILIES, family -> prefix(family, network)),
+                isRouted(network));
     }
 
     private ServedPool pool(int id, IpFamily family) {
@@ -363,7 +364,10 @@ final class RandomIntents {
         List<Replication.Peer> peers = some(PEERS).stream()
                 .flatMap(peer -> segments.stream()
                         .map(network -> new Replication.Peer(
-                                portOf(network).number(), mac(network, 11), mac(network, 10 + peer), tunnelTo(network, peer))))
+                                portOf(network).number(),
+                                mac(network, 11),
+                                mac(network, 10 + peer),
+                                tunnelTo(network, peer))))
                 .toList();
         return new Replication(TrackingFixture.TAG, peers, peers, oneIn(4), oneIn(4));
     }

@@ -49,9 +49,10 @@ public final class RoutedFixture {
             DirectFixture.addProbePort(node);
             String port = TunnelType.VXLAN.port();
             node.ovs()
-                    .vsctl("add-port %s %s -- set interface %s type=vxlan options:remote_ip=flow options:key=flow ofport_request=%d"
-                            .formatted(PrivateSwitch.BRIDGE, port, port, TUNNEL_PORT)
-                            .split(" "));
+                    .vsctl(
+                            "add-port %s %s -- set interface %s type=vxlan options:remote_ip=flow options:key=flow ofport_request=%d"
+                                    .formatted(PrivateSwitch.BRIDGE, port, port, TUNNEL_PORT)
+                                    .split(" "));
             IpAddress router = FlatFixture.address(IpFamily.IPV4, FlatFixture.LINK, FlatFixture.ROUTER);
             peers(node.number())
                     .forEach(peer -> node.host()

@@ -1,6 +1,5 @@
 package io.quorumlb.lbctl.node;
 
-import java.util.List;
 import com.google.protobuf.ByteString;
 import io.quorumlb.ca.CertificateAuthority;
 import io.quorumlb.lbctl.ca.NodeCredentials;
@@ -20,6 +19,7 @@ import io.quorumlb.proto.v1.OfferJoinRequest;
 import io.quorumlb.proto.v1.OfferJoinResponse;
 import io.quorumlb.proto.v1.Segment;
 import io.quorumlb.text.JoinToken;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -113,8 +113,9 @@ final class JoinInvitation {
         if (shared.isEmpty()) {
             return " " + NETWORK_OPTIONS;
         }
-        if (shared.get().getRouted() || shared.get().getGatewaysList().stream()
-                .anyMatch(gateway -> gateway.getNode().equals(node))) {
+        if (shared.get().getRouted()
+                || shared.get().getGatewaysList().stream()
+                        .anyMatch(gateway -> gateway.getNode().equals(node))) {
             return "";
         }
         return shared.get().getPrefix6().isEmpty() ? " --unused ADDRESS" : " --unused ADDRESS,ADDRESS6";

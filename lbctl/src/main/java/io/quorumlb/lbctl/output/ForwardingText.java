@@ -56,7 +56,9 @@ public final class ForwardingText {
                 // A single-primary pool has no other mode.
                 yield pool.getSinglePrimary()
                         ? List.of(effect)
-                        : List.of(effect, "to keep the client's address, use --forwarding direct, or tunnel for members behind a router");
+                        : List.of(
+                                effect,
+                                "to keep the client's address, use --forwarding direct, or tunnel for members behind a router");
             }
             case FORWARDING_DIRECT, FORWARDING_TUNNEL -> List.of("members see the client's address");
             case FORWARDING_NAT, FORWARDING_UNSPECIFIED, UNRECOGNIZED ->

@@ -79,7 +79,8 @@ public final class SegmentCreate implements WriteCommand {
     public ExitCode run(Session session) {
         session.takeOver(takeOver.addresses());
         wait.check();
-        Segment.Builder segment = Segment.newBuilder().setName(name).setRouted(routed).putAllLabels(labels.labels());
+        Segment.Builder segment =
+                Segment.newBuilder().setName(name).setRouted(routed).putAllLabels(labels.labels());
         if (prefix.contains(":") && prefix6.isEmpty()) {
             segment.setPrefix6(prefix);
         } else {

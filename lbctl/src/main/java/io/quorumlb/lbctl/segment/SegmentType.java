@@ -50,11 +50,14 @@ public final class SegmentType extends ObjectType<ListSegmentsResponse, Segment>
                         .filter(SegmentType::isFailedOver)
                         .map(gateway -> gateway.getAddress() + " at " + gateway.getOwner())
                         .collect(Collectors.joining(", "))),
-                segment.getRouted() ? Cell.of("each node's own") : bothFamilies(segment.getRouter(), segment.getRouter6()),
+                segment.getRouted()
+                        ? Cell.of("each node's own")
+                        : bothFamilies(segment.getRouter(), segment.getRouter6()),
                 byNode(segment.getSourceAddressesList())));
         if (objects.stream()
-                .allMatch(segment ->
-                        !segment.getRouted() && segment.getRouter().isEmpty() && segment.getRouter6().isEmpty())) {
+                .allMatch(segment -> !segment.getRouted()
+                        && segment.getRouter().isEmpty()
+                        && segment.getRouter6().isEmpty())) {
             table.table().wideOnly("ROUTER");
         }
         objects.forEach(segment -> segment.getGatewaysList().stream()

@@ -43,9 +43,7 @@ public record NodeAddresses(List<NodeHost> hosts, List<Segment> segments) {
                 .map(Pool::getForwarding)
                 .noneMatch(mode -> mode == Forwarding.FORWARDING_DIRECT || mode == Forwarding.FORWARDING_NAT);
         return allSegments(site)
-                .anyMatch(segment -> contains(segment, address)
-                        || (routes
-                                && hasRouter(segment, address.family())));
+                .anyMatch(segment -> contains(segment, address) || (routes && hasRouter(segment, address.family())));
     }
 
     /**
@@ -82,7 +80,8 @@ public record NodeAddresses(List<NodeHost> hosts, List<Segment> segments) {
         List<IpAddress> fitting = allSegments(site)
                 .filter(segment -> required.map(segment.getName()::equals).orElse(true))
                 .flatMap(segment -> reported.stream()
-                        .filter(address -> address.family() == family && (segment.getRouted() ? address.routable() : contains(segment, address)))
+                        .filter(address -> address.family() == family
+                                && (segment.getRouted() ? address.routable() : contains(segment, address)))
                         .limit(1))
                 .distinct()
                 .toList();

@@ -28,7 +28,10 @@ final class ArpOracle {
 
     /** Requires that a majority of the voters has lately got no response from the member's next hop. */
     void requireAbsent(SimNode leader, Member member) {
-        IpAddress target = leader.state().cluster().model().nextHop(member, leader.state().settings().nextHops());
+        IpAddress target = leader.state()
+                .cluster()
+                .model()
+                .nextHop(member, leader.state().settings().nextHops());
         long since = world.now() - EVIDENCE.toNanos();
         List<NodeId> witnesses = world.voters().stream()
                 .map(node -> node.id)

@@ -180,7 +180,10 @@ final class BreakExcuses {
     private boolean mayServeAlone(SimNode node) {
         return world.topology.hasRacks()
                 && timeline.within(Condition.OfCluster.NO_QUORUM, OutageExcuses.FAILOVER_MAX)
-                && node.state().takeover().emergency().covers(connection.pool(world.latest()).id());
+                && node.state()
+                        .takeover()
+                        .emergency()
+                        .covers(connection.pool(world.latest()).id());
     }
 
     private Optional<Excuse> riskAt(SimNode node, boolean request) {
@@ -188,7 +191,11 @@ final class BreakExcuses {
             return Optional.of(Excuse.EMERGENCY_TABLE);
         }
         // UDP has no first packet, so a flow from before the emergency looks new.
-        if (request && !connection.isTcp() && !connection.hasSourceNat() && mayServeAlone(node) && !connection.passesWithoutEntry(node)) {
+        if (request
+                && !connection.isTcp()
+                && !connection.hasSourceNat()
+                && mayServeAlone(node)
+                && !connection.passesWithoutEntry(node)) {
             return Optional.of(Excuse.EMERGENCY_TABLE);
         }
         if (timeline.within(OfNode.ALTERED.of(node), FaultRecorder.CATCH_UP)

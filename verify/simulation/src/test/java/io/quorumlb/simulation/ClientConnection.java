@@ -383,9 +383,7 @@ final class ClientConnection {
     /** Sends a packet from any member's socket, without an effect on either end. Returns true if it reaches the client. */
     boolean respondFrom(Socket from, int flags) {
         return new SimRoutes(world)
-                        .fromHost(from.host, from.peer, from.peerPort)
-                        .filter(node -> world.reaches(node, from.host))
-                        .stream()
+                .fromHost(from.host, from.peer, from.peerPort).filter(node -> world.reaches(node, from.host)).stream()
                         .flatMap(node -> world.lan.carry(node, fromMember(node, from, flags), _ -> {}).stream())
                         .anyMatch(verdict -> verdict instanceof Verdict.Sent sent && reachesClient(sent.first()));
     }
@@ -525,7 +523,8 @@ final class ClientConnection {
 
     private Packet fromMember(SimNode node, Socket from, int flags) {
         String segment = world.topology.segmentOf(from.host);
-        MacAddress sender = world.topology.isRouted(from.host) ? world.topology.routerMac(node.id) : world.hosts.mac(from.host);
+        MacAddress sender =
+                world.topology.isRouted(from.host) ? world.topology.routerMac(node.id) : world.hosts.mac(from.host);
         var header = new TcpHeader(memberSequence(from), clientSequence(), flags);
         return packet(segment, sender, node, from.local, from.localPort, from.peer, from.peerPort, header);
     }

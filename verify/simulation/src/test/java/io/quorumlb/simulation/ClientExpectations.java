@@ -16,7 +16,8 @@ final class ClientExpectations {
     static final List<StepKind> ALL = List.of(
             STATE.of("expect-no-break", ClientExpectations::forbidBreaks).times(0),
             EVENT.of("expect-service", ClientExpectations::requireService).times(0),
-            EVENT.of("expect-no-clients", ClientExpectations::requireNoClients, Parameter.FORWARDER).times(0));
+            EVENT.of("expect-no-clients", ClientExpectations::requireNoClients, Parameter.FORWARDER)
+                    .times(0));
 
     private static final int CLIENTS = 24;
 
@@ -39,12 +40,15 @@ final class ClientExpectations {
         var routes = new SimRoutes(world);
         int port = 1_024 + step.dice.below(60_000);
         for (int client = 0; client < CLIENTS; client++) {
-            var tuple = new ClientConnection.Tuple(Protocol.TCP, new Ipv4Address(0x0a35_0001 + client), port, world.topology.vip());
+            var tuple = new ClientConnection.Tuple(
+                    Protocol.TCP, new Ipv4Address(0x0a35_0001 + client), port, world.topology.vip());
             var connection = new ClientConnection(world, tuple);
             Fate fate = connection.send(routes.towards(tuple.vip(), client), SYN);
             fate = fate instanceof Fate.Delivered ? connection.respond(SYN | ACK) : fate;
             if (!(fate instanceof Fate.Delivered)) {
-                throw new InvariantViolation(Invariant.BEST_NODE_SERVES, "%s fails through %s: %s".formatted(tuple, connection.path(), fate));
+                throw new InvariantViolation(
+                        Invariant.BEST_NODE_SERVES,
+                        "%s fails through %s: %s".formatted(tuple, connection.path(), fate));
             }
             var _ = connection.send(routes.towards(tuple.vip(), client), RST | ACK);
         }

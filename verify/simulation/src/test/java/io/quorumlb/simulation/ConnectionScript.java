@@ -543,11 +543,14 @@ final class ConnectionScript {
                 && !excuse().equals(Optional.of(Excuse.IDLE_TIMEOUT))) {
             throw violation(Invariant.SHARED_FAULTS_END_NO_CONNECTION, "breaks: " + how);
         }
-        if (world.timeline.holds(Condition.OfCluster.NO_BREAK_EXPECTED) && !world.timeline.since(Condition.OfHost.STOPPED.of(connection.host()), openedAt)
- && !world.timeline.between(Condition.OfCluster.FAULT_CHANGES, openedAt, establishedAt)) {
-            throw violation(Invariant.ESTABLISHED_CONNECTIONS_SURVIVE, "breaks although the plan expects no break: " + how);
+        if (world.timeline.holds(Condition.OfCluster.NO_BREAK_EXPECTED)
+                && !world.timeline.since(Condition.OfHost.STOPPED.of(connection.host()), openedAt)
+                && !world.timeline.between(Condition.OfCluster.FAULT_CHANGES, openedAt, establishedAt)) {
+            throw violation(
+                    Invariant.ESTABLISHED_CONNECTIONS_SURVIVE, "breaks although the plan expects no break: " + how);
         }
-        Excuse excuse = excuse().orElseThrow(() -> violation(Invariant.ESTABLISHED_CONNECTIONS_SURVIVE, "breaks: " + how));
+        Excuse excuse =
+                excuse().orElseThrow(() -> violation(Invariant.ESTABLISHED_CONNECTIONS_SURVIVE, "breaks: " + how));
         end(() -> world.coverage.countExcused(excuse, true));
     }
 

@@ -1,6 +1,5 @@
 package io.quorumlb.simulation;
 
-import java.util.stream.Stream;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
@@ -16,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Translates the injected faults into {@link Condition}s, at the moment of each change. */
 final class FaultRecorder {
@@ -249,9 +249,10 @@ final class FaultRecorder {
 
     /** Returns true if the node reaches the router, and each host that any node reaches. */
     private boolean reachesAll(SimNode node) {
-        return node.bird.isEstablished() && world.racks.reachesSpine(node.id)
-                && hosts().allMatch(host -> world.reaches(node, host)
-                        || nodesAtSpine().noneMatch(other -> world.reaches(other, host)));
+        return node.bird.isEstablished()
+                && world.racks.reachesSpine(node.id)
+                && hosts().allMatch(host ->
+                        world.reaches(node, host) || nodesAtSpine().noneMatch(other -> world.reaches(other, host)));
     }
 
     /** A host that only a rack without clients reaches is as good as dead. */

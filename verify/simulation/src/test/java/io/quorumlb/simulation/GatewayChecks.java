@@ -1,6 +1,5 @@
 package io.quorumlb.simulation;
 
-import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
@@ -12,6 +11,7 @@ import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.packet.AddressFrame;
 import io.quorumlb.ovs.packet.ArpFrame;
+import io.quorumlb.ovs.packet.NeighbourRequest;
 import io.quorumlb.ovs.packet.VipClaim;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,8 @@ final class GatewayChecks {
             normal.retainAll(segment.allSources());
             normal.removeAll(routes.backups());
             if (!state.gatewaysOf(segment, node.id).containsAll(normal)) {
-                throw broken("%s has normal routes for %s, but owns %s".formatted(node.id, normal, state.gatewaysOf(segment, node.id)));
+                throw broken("%s has normal routes for %s, but owns %s"
+                        .formatted(node.id, normal, state.gatewaysOf(segment, node.id)));
             }
         });
     }
@@ -134,8 +135,11 @@ final class GatewayChecks {
     /** Every node has a route for every address, and all but its owner a backup. */
     private static List<String> routeGaps(SimNode node, Segment segment, SortedSet<IpAddress> owned) {
         return segment.allSources().stream()
-                .filter(address -> !node.bird.advertises(address) || !node.hasRouteLease() || node.bird.isBackup(address) == owned.contains(address))
-                .map(address -> "%s lacks its %s route for %s".formatted(node.id, owned.contains(address) ? "normal" : "backup", address))
+                .filter(address -> !node.bird.advertises(address)
+                        || !node.hasRouteLease()
+                        || node.bird.isBackup(address) == owned.contains(address))
+                .map(address -> "%s lacks its %s route for %s"
+                        .formatted(node.id, owned.contains(address) ? "normal" : "backup", address))
                 .toList();
     }
 

@@ -51,7 +51,8 @@ final class NetworkSteps {
                             FORWARDER,
                             Parameter.of("down", List.of(1, 3, 8)),
                             Parameter.of("period", List.of(15, 25, 45, 60)))
-                    .without(Trait.DEDICATED).without(Trait.ROUTED)
+                    .without(Trait.DEDICATED)
+                    .without(Trait.ROUTED)
                     .times(0),
             FAULT.of("copies-lost", step -> loseCopies(step, 100), FORWARDERS),
             FAULT.of(
@@ -61,11 +62,15 @@ final class NetworkSteps {
                     .where(world -> !world.network().ownedVip())
                     .times(2),
             FAULT.of(
-                    "router-lost",
-                    step -> step.ids(0).forEach(node -> step.atEnd(step.world.lan.loseRouter(node))),
-                    FORWARDERS).without(Trait.ROUTED),
-            FAULT.of("vlan-lost", step -> detach(step, step.world.topology.uplink()), FORWARDERS).without(Trait.ROUTED),
-            FAULT.of("rack-cut", step -> step.atEnd(step.world.racks.cut(step.node().id)), NODE).with(Trait.ROUTED).times(16),
+                            "router-lost",
+                            step -> step.ids(0).forEach(node -> step.atEnd(step.world.lan.loseRouter(node))),
+                            FORWARDERS)
+                    .without(Trait.ROUTED),
+            FAULT.of("vlan-lost", step -> detach(step, step.world.topology.uplink()), FORWARDERS)
+                    .without(Trait.ROUTED),
+            FAULT.of("rack-cut", step -> step.atEnd(step.world.racks.cut(step.node().id)), NODE)
+                    .with(Trait.ROUTED)
+                    .times(16),
             FAULT.of("member-vlan-lost", step -> detach(step, step.world.topology.segmentOf(1)), FORWARDERS)
                     .with(Trait.DEDICATED),
             INTERMITTENT.of("switch-reboot", SharedOutage::rebootSwitch, SharedOutage.NETWORKS, SharedOutage.SECONDS),

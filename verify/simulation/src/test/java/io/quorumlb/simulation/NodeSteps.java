@@ -102,7 +102,8 @@ final class NodeSteps {
     }
 
     private static void loseRack(RunningStep step) {
-        HostSteps.silence(step, _ -> true, host -> step.world.topology.rackOf(host).equals(step.node().id));
+        HostSteps.silence(
+                step, _ -> true, host -> step.world.topology.rackOf(host).equals(step.node().id));
         step.onNodes(SimNode::powerOff, SimNode::powerOn);
     }
 

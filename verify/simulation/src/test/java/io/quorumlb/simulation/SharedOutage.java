@@ -11,8 +11,11 @@ import java.util.function.BiPredicate;
 /** A fault of the network that all nodes share; see {@link Invariant#SHARED_FAULTS_END_NO_CONNECTION}. */
 final class SharedOutage {
     /** {@code traffic} spares a separate cluster network. The flat network has none. {@code spine} cuts every rack off. */
-    static final Parameter NETWORKS =
-            new Parameter("networks", world -> world.has(Trait.ROUTED) ? List.of("all", "spine") : world.network().flat() ? List.of("all") : List.of("all", "traffic"));
+    static final Parameter NETWORKS = new Parameter(
+            "networks",
+            world -> world.has(Trait.ROUTED)
+                    ? List.of("all", "spine")
+                    : world.network().flat() ? List.of("all") : List.of("all", "traffic"));
 
     /** The time for which the nodes' ports are down. The servers' ports return at the end of the step, or with them. */
     static final Parameter SECONDS = Parameter.of("seconds", List.of(4, 8, 15, 40));

@@ -256,7 +256,12 @@ final class SimLan {
     boolean echoesThrough(SimNode via, IpAddress source, IpAddress target) {
         String network = world.topology.uplink();
         Packet request = Packet.icmp(
-                SimTopology.port(network), world.topology.routerMac(via.id), SimTopology.ownMac(via.id, network), source, target, ECHO_REQUEST);
+                SimTopology.port(network),
+                world.topology.routerMac(via.id),
+                SimTopology.ownMac(via.id, network),
+                source,
+                target,
+                ECHO_REQUEST);
         return forward(via, request, _ -> new SimulatedConntrack())
                 .filter(reply -> reply.packet().destination().equals(source))
                 .flatMap(reply -> nodeAt(reply.port(), reply.packet().sourceMac()))
@@ -328,7 +333,8 @@ final class SimLan {
             } else if (hops > 0
                     && passes(node, peer.get(), departure.port())
                     && (!relayed || world.mischief.sourceNat.relays())) {
-                Verdict next = peer.get().ovs.forward(arriving(peer.get(), departure).with(Field.TCP_FLAGS, flags));
+                Verdict next =
+                        peer.get().ovs.forward(arriving(peer.get(), departure).with(Field.TCP_FLAGS, flags));
                 if (!relayed || next instanceof Verdict.Sent) {
                     onPass.accept(peer.get());
                     passOn(peer.get(), next, flags, hops - 1, onPass, ends);
@@ -376,7 +382,10 @@ final class SimLan {
         Packet packet = departure.packet().with(Field.IN_PORT, departure.port());
         return world.topology.hasRacks()
                 ? packet.with(Field.ETH_SRC, world.topology.routerMac(at.id).value())
-                        .with(Field.ETH_DST, SimTopology.ownMac(at.id, world.topology.uplink()).value())
+                        .with(
+                                Field.ETH_DST,
+                                SimTopology.ownMac(at.id, world.topology.uplink())
+                                        .value())
                 : packet;
     }
 
@@ -387,7 +396,8 @@ final class SimLan {
             return nodeAt(frame.port(), packet.destinationMac());
         }
         return world.forwarders().stream()
-                .filter(node -> packet.isTunnelled() && world.topology.clusterAddress(node.id).equals(packet.address(Field.TUN_DST)))
+                .filter(node -> packet.isTunnelled()
+                        && world.topology.clusterAddress(node.id).equals(packet.address(Field.TUN_DST)))
                 .findFirst();
     }
 

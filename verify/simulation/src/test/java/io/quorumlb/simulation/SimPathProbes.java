@@ -85,7 +85,10 @@ final class SimPathProbes {
                         .filter(via -> via.ovs.forwards()
                                 && world.reaches(via, host)
                                 && world.lan.connected(via.id, node.id)
-                                && (via == node || !world.topology.hasRacks() || world.lan.echoesThrough(via, check.target().address(), check.source()))
+                                && (via == node
+                                        || !world.topology.hasRacks()
+                                        || world.lan.echoesThrough(
+                                                via, check.target().address(), check.source()))
                                 && world.ports.passes(server, SimPorts.of(via.id), SimPorts.SMALL)
                                 && world.ports.passes(SimPorts.of(via.id), own, SimPorts.SMALL))
                         .isPresent();
@@ -152,7 +155,9 @@ final class SimPathProbes {
     private Optional<SimNode> addressee(String network, EchoBurst burst) {
         return world.topology.hasRacks()
                 ? world.forwarders().stream()
-                        .filter(peer -> List.of(world.topology.own(peer.id, network), SimTopology.gateway(peer.id, network)).contains(burst.target()))
+                        .filter(peer -> List.of(
+                                        world.topology.own(peer.id, network), SimTopology.gateway(peer.id, network))
+                                .contains(burst.target()))
                         .findFirst()
                 : world.lan.nodeAt(SimTopology.port(network), burst.mac());
     }

@@ -20,7 +20,8 @@ final class SimRacks {
 
     /** Cuts a rack off, and returns the repair. */
     Runnable cut(NodeId rack) {
-        var links = new SimNetwork.Impairment((from, to) -> from.equals(rack) != to.equals(rack), 100, Duration.ZERO, 0);
+        var links =
+                new SimNetwork.Impairment((from, to) -> from.equals(rack) != to.equals(rack), 100, Duration.ZERO, 0);
         MemberHosts.Impairment hosts = (from, host, monitor) -> Optional.of(monitor)
                 .filter(_ -> links.hits().test(from, world.topology.rackOf(host)))
                 .map(MemberHosts::timeout);

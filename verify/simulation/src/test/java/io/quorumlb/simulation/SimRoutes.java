@@ -1,13 +1,13 @@
 package io.quorumlb.simulation;
 
-import java.util.function.ToIntFunction;
-import java.util.function.Predicate;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /** Chooses the node that receives a packet, as the router and the neighbour caches do. */
 final class SimRoutes {
@@ -46,17 +46,24 @@ final class SimRoutes {
     /** Returns the node to which a rack's router sends a flow's packets. */
     Optional<SimNode> fromRack(NodeId rack, IpAddress address, int flowHash) {
         return choose(
-                shortest(address, node -> world.racks.connects(rack, node), node -> node.equals(rack) ? 0 : HOPS_TO_OTHER_RACK),
+                shortest(
+                        address,
+                        node -> world.racks.connects(rack, node),
+                        node -> node.equals(rack) ? 0 : HOPS_TO_OTHER_RACK),
                 flowHash);
     }
 
     private List<SimNode> shortest(IpAddress address, Predicate<NodeId> reachable, ToIntFunction<NodeId> hops) {
         List<SimNode> routes = world.forwarders().stream()
-                .filter(node -> reachable.test(node.id) && node.bird.advertises(address) && node.ovs.hasForwardedFor(SESSION_SETUP))
+                .filter(node -> reachable.test(node.id)
+                        && node.bird.advertises(address)
+                        && node.ovs.hasForwardedFor(SESSION_SETUP))
                 .toList();
         ToIntFunction<SimNode> length = node -> hops.applyAsInt(node.id) + node.bird.prepends(address);
         int shortest = routes.stream().mapToInt(length).min().orElse(0);
-        return routes.stream().filter(node -> length.applyAsInt(node) == shortest).toList();
+        return routes.stream()
+                .filter(node -> length.applyAsInt(node) == shortest)
+                .toList();
     }
 
     /** Only the flows of a route that comes or goes move. */

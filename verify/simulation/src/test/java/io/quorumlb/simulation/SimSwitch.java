@@ -412,7 +412,8 @@ final class SimSwitch {
     private boolean reaches(Packet packet) {
         return !world.settings.network().flat()
                 || packet.inPort() == SimVipProbe.PORT.number()
-                || (packet.isTunnelled() && packet.address(Field.TUN_DST).equals(world.topology.clusterAddress(node.id)))
+                || (packet.isTunnelled()
+                        && packet.address(Field.TUN_DST).equals(world.topology.clusterAddress(node.id)))
                 || redirected.contains(packet.destination())
                 || redirected.contains(packet.address(Field.ARP_TPA));
     }
@@ -589,7 +590,8 @@ final class SimSwitch {
         foreign.clear();
         model.stop();
         if (world.topology.hasRacks()) {
-            // The watchdog does that, or the host's end. A spare route to an empty switch would beat the peers' backups.
+            // The watchdog does that, or the host's end. A spare route to an empty switch would beat the peers'
+            // backups.
             node.bird.withdraw();
         }
         world.faults.record();

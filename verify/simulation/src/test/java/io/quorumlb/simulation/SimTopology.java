@@ -75,7 +75,11 @@ final class SimTopology {
         this.plan = settings.network();
         this.segments = plan.flat() ? List.of("p2") : List.of("p2", "p3");
         this.keys = IntStream.rangeClosed(1, WorldSettings.HOSTS_MAX)
-                .mapToObj(host -> new MemberKey(hasRacks() ? inRack(rackOf(host), 100 + host) : address(isRouted(host) ? "p3" : segmentOf(host), 100 + host), MEMBER_PORT))
+                .mapToObj(host -> new MemberKey(
+                        hasRacks()
+                                ? inRack(rackOf(host), 100 + host)
+                                : address(isRouted(host) ? "p3" : segmentOf(host), 100 + host),
+                        MEMBER_PORT))
                 .toList();
         this.vip = vip(0);
     }
@@ -169,7 +173,12 @@ final class SimTopology {
 
     /** Returns true if a node's frame is addressed to that node's router. */
     boolean isForRouter(Packet frame) {
-        return frame.destinationMac().equals(hasRacks() ? new MacAddress(RACK_ROUTER_MACS + (frame.sourceMac().value() & 0xff)) : ROUTER_MAC);
+        return frame.destinationMac()
+                .equals(
+                        hasRacks()
+                                ? new MacAddress(
+                                        RACK_ROUTER_MACS + (frame.sourceMac().value() & 0xff))
+                                : ROUTER_MAC);
     }
 
     /** Returns the router on a common uplink. */
@@ -387,8 +396,7 @@ final class SimTopology {
     private Segment segment(String name) {
         SortedMap<NodeId, IpAddress> gateways = new TreeMap<>();
         nodes(settings.forwarders()).forEach(node -> gateways.put(node, gateway(node, name)));
-        var network =
-                new Segment.Network(prefix(name), gateways);
+        var network = new Segment.Network(prefix(name), gateways);
         if (hasRacks()) {
             return new Segment(0, name, List.of(network)).withRouted(true);
         }

@@ -118,7 +118,8 @@ final class StatusChecks {
                         .or(() -> world.forwarders().stream()
                                 .filter(node -> !isOwned(listener)
                                         && expected(observer, node)
-                                        && (!node.bird.advertises(listener.vip()) || node.bird.isBackup(listener.vip())))
+                                        && (!node.bird.advertises(listener.vip())
+                                                || node.bird.isBackup(listener.vip())))
                                 .findFirst()
                                 .map(node -> "the router has no normal route through " + node.id));
             // The router keeps sending to a former owner until another node announces the VIP.
@@ -131,7 +132,8 @@ final class StatusChecks {
             case DOWN ->
                 world.nodes().stream()
                         .filter(node -> checksDown
-                                && observable(observer, node) && world.racks.reachesSpine(node.id)
+                                && observable(observer, node)
+                                && world.racks.reachesSpine(node.id)
                                 && reaches(
                                         node,
                                         listener,

@@ -412,7 +412,10 @@ final class SwitchChecks {
                                 && member.key().address().equals(owner.key().address()))
                         .flatMap(member -> member.staticMac().stream())
                         .findFirst()
-                        .orElse(world.topology.isRouted(host) ? world.topology.routerMac(node.id) : world.hosts.mac(host)),
+                        .orElse(
+                                world.topology.isRouted(host)
+                                        ? world.topology.routerMac(node.id)
+                                        : world.hosts.mac(host)),
                 mode);
         return fate.member().equals(Optional.of(wanted))
                 ? checkConnection(node, fate, mode)

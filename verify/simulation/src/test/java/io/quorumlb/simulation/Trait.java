@@ -117,7 +117,8 @@ enum Trait {
     List<Trait> excludes() {
         return switch (this) {
             case BGP -> List.of(DEDICATED);
-            case ROUTED -> List.of(DEDICATED, BGP, OLD_NODES, DIRECT, ROUTED_MEMBERS, THEN_PARTITION, THEN_ADDRESS_CONFLICT);
+            case ROUTED ->
+                List.of(DEDICATED, BGP, OLD_NODES, DIRECT, ROUTED_MEMBERS, THEN_PARTITION, THEN_ADDRESS_CONFLICT);
             case DIRECT -> List.of(NAT);
             case TUNNEL -> List.of(NAT, DIRECT);
             case ROUTED_MEMBERS -> List.of(DEDICATED, DIRECT);

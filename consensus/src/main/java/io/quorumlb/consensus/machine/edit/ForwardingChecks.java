@@ -117,7 +117,8 @@ final class ForwardingChecks {
         return next.segments()
                 .find(member.segmentId())
                 .flatMap(segment -> checkInRoutedSegment(member, segment)
-                        .or(() -> segment.contains(address) ? checkOnLink(member, segment) : checkRouted(member, segment))
+                        .or(() ->
+                                segment.contains(address) ? checkOnLink(member, segment) : checkRouted(member, segment))
                         .or(() -> checkSourceExists(member, segment)));
     }
 
@@ -150,7 +151,10 @@ final class ForwardingChecks {
             return blame(member)
                     .reject(
                             "member '%s' is in routed segment '%s', but forwarding %s needs a link to the member: use forwarding source_nat, or tunnel if it must see the client's address"
-                                    .formatted(path(member), segment.name(), pool.forwarding().label()));
+                                    .formatted(
+                                            path(member),
+                                            segment.name(),
+                                            pool.forwarding().label()));
         }
         if (segment.contains(address)) {
             return blame(member)

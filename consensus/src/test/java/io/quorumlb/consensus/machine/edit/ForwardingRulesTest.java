@@ -1,6 +1,5 @@
 package io.quorumlb.consensus.machine.edit;
 
-import java.util.Map;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.V4;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.V6;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.batch;
@@ -40,6 +39,7 @@ import io.quorumlb.net.PortRange;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;

@@ -1,7 +1,5 @@
 package io.quorumlb.consensus.machine.edit;
 
-import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.net.Forwarding;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.createPool;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.ip;
 import static io.quorumlb.consensus.machine.edit.FlatNetwork.listener;
@@ -12,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpFamily;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class RoutedSegmentRulesTest {
-    private static final Segment FABRIC = segment("fabric", network("10.99.1.0/24", "10.99.1.1")).withRouted(true);
+    private static final Segment FABRIC =
+            segment("fabric", network("10.99.1.0/24", "10.99.1.1")).withRouted(true);
 
     private final FlatNetwork net = new FlatNetwork();
 
@@ -30,7 +31,8 @@ class RoutedSegmentRulesTest {
     }
 
     private static Command.CreateMember member(String address) {
-        return new Command.CreateMember("web", "fabric", FlatNetwork.member("web", "be1", address, 80).member());
+        return new Command.CreateMember(
+                "web", "fabric", FlatNetwork.member("web", "be1", address, 80).member());
     }
 
     @ParameterizedTest
@@ -91,7 +93,8 @@ class RoutedSegmentRulesTest {
     @Test
     void routerIsRejected() {
         var error = assertThrows(
-                IllegalArgumentException.class, () -> segment("lan", FlatNetwork.V4).withRouted(true));
+                IllegalArgumentException.class,
+                () -> segment("lan", FlatNetwork.V4).withRouted(true));
 
         assertTrue(String.valueOf(error.getMessage()).contains("uplink.nextHop"), error::getMessage);
     }

@@ -1,6 +1,5 @@
 package io.quorumlb.ovs.pipeline.intent;
 
-import java.util.stream.Stream;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
@@ -11,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A segment's port.
@@ -40,7 +40,7 @@ public record SegmentPort(
         SortedSet<MacAddress> peers,
         SortedMap<IpFamily, MacAddress> router,
         SortedMap<IpFamily, InterfacePrefix> prefixes,
- boolean routed)
+        boolean routed)
         implements SegmentPortBuilder.With {
     public SegmentPort {
         gateways = Collections.unmodifiableSortedSet(new TreeSet<>(gateways));
@@ -65,7 +65,9 @@ public record SegmentPort(
                 new TreeMap<>(),
                 new TreeSet<>(),
                 new TreeSet<>(),
-                new TreeMap<>(), new TreeMap<>(), false);
+                new TreeMap<>(),
+                new TreeMap<>(),
+                false);
     }
 
     /** Returns the addresses for which this node responds to ARP and ND. */

@@ -29,7 +29,10 @@ public final class IngressPriority {
     public static final Priority COPY = Priority.of(INGRESS, 1020);
 
     /** Tunnels: a peer's inner packets to this node's own source addresses. */
-    public static final Priority PEER_TO_SOURCE = Priority.of(INGRESS, 1013);
+    public static final Priority PEER_TO_SOURCE = Priority.of(INGRESS, 1014);
+
+    /** Tunnels: a peer's other inner packets. */
+    public static final Priority FROM_PEER = Priority.of(INGRESS, 1013);
 
     /** Tunnels: outer, inner and probe packets. Above the probes of direct pools, which may have the same VIP. */
     public static final Priority TUNNEL = Priority.of(INGRESS, 1012);

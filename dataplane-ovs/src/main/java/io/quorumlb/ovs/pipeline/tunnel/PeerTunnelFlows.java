@@ -10,15 +10,15 @@ import io.quorumlb.ovs.connection.PeerTunnel;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.Field;
+import io.quorumlb.ovs.flow.Flow;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.pipeline.ingress.IngressFlows;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
-import io.quorumlb.ovs.flow.Flow;
-import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
+import io.quorumlb.ovs.pipeline.layout.Priority;
 import io.quorumlb.ovs.pipeline.match.ActionList;
 import io.quorumlb.ovs.pipeline.match.Headers;
 import io.quorumlb.ovs.pipeline.priority.IngressPriority;
@@ -48,7 +48,8 @@ final class PeerTunnelFlows {
     }
 
     static void add(SwitchIntent intent, SwitchPort host, FlowList flows) {
-        List<Replication.Peer> peers = intent.replication().map(Replication::senders).orElse(List.of());
+        List<Replication.Peer> peers =
+                intent.replication().map(Replication::senders).orElse(List.of());
         for (SegmentPort segment : intent.segments().values()) {
             for (Replication.Peer peer : segment.routed() ? peers : List.<Replication.Peer>of()) {
                 peer.tunnel().ifPresent(tunnel -> new PeerTunnelFlows(intent, segment, peer, tunnel, flows).add(host));
@@ -58,9 +59,7 @@ final class PeerTunnelFlows {
 
     private void add(SwitchPort host) {
         addOuter(host);
-        // The kernel datapath sees the stand-in too, if the link's filters are those of the userspace datapath.
-        addInner(tunnel.standIn());
-        addInner(tunnel.destination());
+        addInner();
     }
 
     private void addOuter(SwitchPort host) {
@@ -80,17 +79,17 @@ final class PeerTunnelFlows {
     }
 
     /** The response to a packet for this node's own address, such as an echo reply, must leave through the router. */
-    private void addInner(IpAddress outerSource) {
-        add(IngressPriority.TUNNEL, fromPeer(Match.of(), outerSource), peer.remote());
+    private void addInner() {
+        add(IngressPriority.FROM_PEER, fromPeer(Match.of()), peer.remote());
         for (IpAddress own : segment.sources()) {
-            Match toSource = fromPeer(Headers.to(Headers.ip(own.family()), own), outerSource);
+            Match toSource = fromPeer(Headers.to(Headers.ip(own.family()), own));
             intent.nextHop(own.family()).ifPresent(router -> add(IngressPriority.PEER_TO_SOURCE, toSource, router));
         }
     }
 
-    private Match fromPeer(Match packets, IpAddress outerSource) {
+    /** The outer source does not count, because the peer's kernel chooses it among the host's addresses. */
+    private Match fromPeer(Match packets) {
         return packets.with(Field.IN_PORT, tunnel.port())
-                .with(Headers.term(Field.TUN_SRC, outerSource))
                 .with(Field.TUN_ID, tunnel.key())
                 .with(Field.ETH_SRC, peer.remote().value());
     }

@@ -1,9 +1,8 @@
 package io.quorumlb.ovs.pipeline.tunnel;
 
-import io.quorumlb.ovs.pipeline.intent.Port;
-import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.Tunnel;
 import io.quorumlb.net.TunnelType;
@@ -16,6 +15,7 @@ import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.pipeline.direct.DirectFlows;
+import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedMember;

@@ -1,11 +1,9 @@
 package io.quorumlb.ovs.pipeline.tunnel;
 
-import io.quorumlb.ovs.testbed.Conditions;
-import io.quorumlb.ovs.pipeline.TestIntents;
-import io.quorumlb.net.Forwarding;
 import static io.quorumlb.ovs.testbed.RoutedFixture.gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
@@ -13,8 +11,10 @@ import io.quorumlb.net.Protocol;
 import io.quorumlb.net.Traffic;
 import io.quorumlb.net.Tunnel;
 import io.quorumlb.ovs.install.DatapathException;
+import io.quorumlb.ovs.pipeline.TestIntents;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
+import io.quorumlb.ovs.testbed.Conditions;
 import io.quorumlb.ovs.testbed.DirectFixture;
 import io.quorumlb.ovs.testbed.FlatFixture;
 import io.quorumlb.ovs.testbed.FlatHost;

@@ -1,33 +1,33 @@
 package io.quorumlb.node.core;
 
-import java.util.TreeSet;
-import io.quorumlb.node.core.report.state.FindingCode;
-import io.quorumlb.node.core.query.StateFindings;
-import io.quorumlb.node.core.query.RoutedPaths;
-import io.quorumlb.node.core.report.state.BgpSession;
-import io.quorumlb.node.core.forwarding.state.RouteExports;
-import io.quorumlb.node.core.state.ClusterMembership;
-import io.quorumlb.ovs.flow.SwitchPort;
-import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.node.core.state.NodeSettings;
 import static io.quorumlb.node.core.ClusterFixture.N1;
 import static io.quorumlb.node.core.ClusterFixture.N2;
 import static io.quorumlb.node.core.ClusterFixture.N3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.machine.command.Command;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.TunnelType;
+import io.quorumlb.node.core.forwarding.state.RouteExports;
+import io.quorumlb.node.core.query.RoutedPaths;
 import io.quorumlb.node.core.query.RoutedPaths.Probe;
 import io.quorumlb.node.core.query.RoutedPaths.Way;
+import io.quorumlb.node.core.query.StateFindings;
+import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.report.state.Condition;
+import io.quorumlb.node.core.report.state.FindingCode;
+import io.quorumlb.node.core.state.ClusterMembership;
+import io.quorumlb.node.core.state.NodeSettings;
+import io.quorumlb.ovs.flow.SwitchPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,8 @@ class RoutedPathsTest {
     private void start(UnaryOperator<NodeSettings> change) {
         SortedMap<NodeId, Ipv4Address> addresses = new TreeMap<>();
         for (NodeDriver node : cluster.nodes()) {
-            addresses.put(node.self, Ipv4Address.parse("10.10.0.1" + node.self.value().substring(1)));
+            addresses.put(
+                    node.self, Ipv4Address.parse("10.10.0.1" + node.self.value().substring(1)));
             cluster.disks.put(node.self, "disk-" + node.self);
             for (String port : List.of(ProbeNetwork.INTERFACE, TunnelType.VXLAN.port())) {
                 int number = 20 + node.ovs.ports.size();
@@ -51,7 +52,8 @@ class RoutedPathsTest {
         cluster.customize = settings -> change.apply(settings.withMembership(ClusterMembership.configured(addresses))
                 .withSegments(new TreeMap<>(Map.of("fabric", settings.uplink()))));
         cluster.restartControllers(N1, N2, N3);
-        cluster.log.operator(new Command.CreateSegment(ClusterFixture.segment("fabric", 99).withRouted(true)));
+        cluster.log.operator(
+                new Command.CreateSegment(ClusterFixture.segment("fabric", 99).withRouted(true)));
         cluster.log.operator(new Command.SetConnectionTag(42));
         cluster.log.elect(N1);
         cluster.run(Duration.ofSeconds(3));
@@ -72,7 +74,9 @@ class RoutedPathsTest {
     }
 
     private List<String> ways(NodeId node) {
-        return probes(node).stream().map(probe -> probe.node() + " " + probe.way()).toList();
+        return probes(node).stream()
+                .map(probe -> probe.node() + " " + probe.way())
+                .toList();
     }
 
     /** Returns the findings of n1, if these requests get no reply. */
@@ -80,7 +84,11 @@ class RoutedPathsTest {
         List<Probe> sent = probes(N1);
         cluster.run(TEST_TIME);
         return RoutedPaths.findings(
-                        cluster.node(N1).state(), cluster.now(), sent, sent.stream().filter(lost).toList(), TEST_TIME)
+                        cluster.node(N1).state(),
+                        cluster.now(),
+                        sent,
+                        sent.stream().filter(lost).toList(),
+                        TEST_TIME)
                 .stream()
                 .map(finding -> finding.subject().node() + " " + finding.code().code())
                 .toList();
@@ -104,7 +112,8 @@ class RoutedPathsTest {
                 List.of("n1 peer-tunnel-broken"),
                 findings(probe -> probe.way() == Way.TUNNEL && probe.node().equals(N2)));
         assertEquals(List.of("n1 gateway-unrouted"), findings(probe -> probe.way() == Way.OWN_ROUTER));
-        assertEquals(List.of("n2 gateway-unrouted"), findings(probe -> probe.node().equals(N2)));
+        assertEquals(
+                List.of("n2 gateway-unrouted"), findings(probe -> probe.node().equals(N2)));
         assertEquals(List.of("n1 gateway-unrouted"), findings(_ -> true), "its own router may drop all pings");
     }
 

@@ -1,6 +1,5 @@
 package io.quorumlb.node.core;
 
-import io.quorumlb.net.EmptyPolicy;
 import static io.quorumlb.node.core.ClusterFixture.N1;
 import static io.quorumlb.node.core.ClusterFixture.N2;
 import static io.quorumlb.node.core.ClusterFixture.N3;
@@ -17,6 +16,7 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.EmptyPolicy;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
@@ -58,13 +58,17 @@ class SegmentRoutingTest {
         }
         cluster.restartControllers(N1, N2, N3);
         SortedMap<NodeId, IpAddress> gateways = new TreeMap<>(Map.of(N1, GATEWAY_1, N2, GATEWAY_2, N3, GATEWAY_3));
-        cluster.log.operator(new Command.CreateSegment(new Segment(0, "fabric", IpPrefix.parse("10.99.1.0/24"), gateways).withRouted(true)));
-        cluster.log.operator(new Command.CreatePool(
-                TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR).withForwarding(Forwarding.TUNNEL)));
+        cluster.log.operator(new Command.CreateSegment(
+                new Segment(0, "fabric", IpPrefix.parse("10.99.1.0/24"), gateways).withRouted(true)));
+        cluster.log.operator(
+                new Command.CreatePool(TestObjects.pool(0, "web", HashAlgoVersion.V2, 256, ClusterFixture.MONITOR)
+                        .withForwarding(Forwarding.TUNNEL)));
         for (int member = 1; member <= 3; member++) {
-            cluster.log.operator(ClusterFixture.createMember("be" + member, "fabric", MemberKey.parse("10.60.%d.21:80".formatted(member))));
+            cluster.log.operator(ClusterFixture.createMember(
+                    "be" + member, "fabric", MemberKey.parse("10.60.%d.21:80".formatted(member))));
         }
-        cluster.log.operator(new Command.CreateListener("web", TestObjects.listener(0, "web-http", VIP, Protocol.TCP, 80, 0)));
+        cluster.log.operator(
+                new Command.CreateListener("web", TestObjects.listener(0, "web-http", VIP, Protocol.TCP, 80, 0)));
         cluster.log.elect(N1);
     }
 
@@ -81,7 +85,9 @@ class SegmentRoutingTest {
     }
 
     private void serve() {
-        cluster.until(() -> !n3().state().cluster().history().isEmpty() && service().state() == ServiceHealth.State.SERVING, LIMIT);
+        cluster.until(
+                () -> !n3().state().cluster().history().isEmpty() && service().state() == ServiceHealth.State.SERVING,
+                LIMIT);
         cluster.run(Duration.ofSeconds(2));
     }
 
@@ -105,7 +111,14 @@ class SegmentRoutingTest {
 
     @Test
     void sourcesAreAnnouncedWhileTheVipWaitsForTheFirstProbes() {
-        cluster.log.operator(new Command.SetListener("web", cluster.log.state().model().listener("web-http").orElseThrow().withWhenEmpty(new EmptyPolicy.Withdraw())));
+        cluster.log.operator(new Command.SetListener(
+                "web",
+                cluster.log
+                        .state()
+                        .model()
+                        .listener("web-http")
+                        .orElseThrow()
+                        .withWhenEmpty(new EmptyPolicy.Withdraw())));
         cluster.nodes().forEach(node -> node.muted.add(NodeEffect.Probe.class));
 
         cluster.until(() -> !n3().wanted(NodeEffect.Announce.class).isEmpty(), LIMIT);
@@ -177,7 +190,9 @@ class SegmentRoutingTest {
 
         assertEquals(Set.of(3), n3().state().takeover().emergency().membersOf(WEB));
         var pool = n3().state().datapath().verified().orElseThrow().pool(WEB).orElseThrow();
-        assertEquals(pool.table().slotsByMember(), pool.tracking().failOpenOwners().orElseThrow().slotsByMember());
+        assertEquals(
+                pool.table().slotsByMember(),
+                pool.tracking().failOpenOwners().orElseThrow().slotsByMember());
         assertEquals(ServiceHealth.State.DEGRADED, service().state());
     }
 

@@ -360,7 +360,8 @@ public final class Packet {
         if (words[FieldIndex.INNER_MACS] == 0) {
             return this;
         }
-        Packet inner = with(Field.ETH_SRC, words[FieldIndex.INNER_MACS]).with(Field.ETH_DST, words[FieldIndex.INNER_MACS + 1]);
+        Packet inner =
+                with(Field.ETH_SRC, words[FieldIndex.INNER_MACS]).with(Field.ETH_DST, words[FieldIndex.INNER_MACS + 1]);
         Arrays.fill(inner.words, FieldIndex.INNER_MACS, FieldIndex.WORDS, 0);
         return inner;
     }

@@ -62,7 +62,8 @@ record SimulatedTunnels(Map<String, SwitchPort> ports, Function<Packet, Verdict>
             }
         }
         return departures.isEmpty()
-                ? new Verdict.Dropped(sent.path().isEmpty() ? 0 : sent.path().getLast().table(), Verdict.Cause.PORT, sent.path())
+                ? new Verdict.Dropped(
+                        sent.path().isEmpty() ? 0 : sent.path().getLast().table(), Verdict.Cause.PORT, sent.path())
                 : new Verdict.Sent(departures, sent.path());
     }
 

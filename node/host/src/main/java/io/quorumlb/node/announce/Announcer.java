@@ -1,7 +1,7 @@
 package io.quorumlb.node.announce;
 
-import java.util.Collections;
 import io.quorumlb.net.IpAddress;
+import java.util.Collections;
 import java.util.SortedSet;
 
 /**

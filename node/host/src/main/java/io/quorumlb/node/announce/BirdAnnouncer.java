@@ -63,13 +63,33 @@ public final class BirdAnnouncer implements Announcer {
                             .formatted(unsupported.first()));
         }
         try (BirdSession bird = BirdSession.open(socket, TIMEOUT)) {
-            reconcile(bird, vips, backups);
+            try {
+                reconcile(bird, vips, backups);
+            } catch (BirdException e) {
+                // A peer's failover changes only path lengths, and must not cost this node its lease.
+                if (!exports(bird, vips)) {
+                    throw e;
+                }
+                return new AnnounceResult(renewLease().announced(), e.getMessage());
+            }
         } catch (BirdException e) {
             return new AnnounceResult(false, e.getMessage());
         } catch (IOException e) {
             return new AnnounceResult(false, unwritable(e));
         }
         return renewLease();
+    }
+
+    private boolean exports(BirdSession bird, SortedSet<IpAddress> vips) throws BirdException {
+        for (BirdRoutes protocol : protocols) {
+            SortedSet<IpAddress> wanted = protocol.ofFamily(vips);
+            if (protocol.up(bird)
+                    ? !BirdRoutes.routes(bird, protocol.protocol()).equals(wanted)
+                    : !wanted.isEmpty()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static String unwritable(IOException e) {
@@ -137,7 +157,8 @@ public final class BirdAnnouncer implements Announcer {
         }
     }
 
-    void reconcile(BirdSession bird, SortedSet<IpAddress> vips, SortedSet<IpAddress> backups) throws BirdException, IOException {
+    void reconcile(BirdSession bird, SortedSet<IpAddress> vips, SortedSet<IpAddress> backups)
+            throws BirdException, IOException {
         boolean differs = false;
         for (BirdRoutes protocol : protocols) {
             BirdRoutes.Desired routes = protocol.desired(vips, backups);
@@ -160,7 +181,8 @@ public final class BirdAnnouncer implements Announcer {
         }
     }
 
-    private void configure(BirdSession bird, SortedSet<IpAddress> vips, SortedSet<IpAddress> backups) throws BirdException, IOException {
+    private void configure(BirdSession bird, SortedSet<IpAddress> vips, SortedSet<IpAddress> backups)
+            throws BirdException, IOException {
         try {
             for (BirdRoutes protocol : protocols) {
                 protocol.prepare(bird, protocol.desired(vips, backups));

@@ -83,7 +83,8 @@ record BirdRoutes(IpFamily family, AtomicTextFile include) {
         var _ = requireState(bird);
         List<String> rows = bird.require("show static " + protocol()).texts(STATIC_ROW);
         return addresses(rows).equals(routes.addresses())
-                && addresses(rows.stream().filter(row -> row.contains(BACKUP)).toList()).equals(routes.backups());
+                && addresses(rows.stream().filter(row -> row.contains(BACKUP)).toList())
+                        .equals(routes.backups());
     }
 
     /** Returns the VIPs in the configuration of a static protocol. */

@@ -2,6 +2,7 @@ package io.quorumlb.node.announce;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.net.IpAddress;
@@ -200,6 +201,22 @@ class BirdAnnouncerTest {
             assertFalse(refused.announced());
             assertTrue(refused.problem().startsWith("BIRD rejected 'configure': 8002 "), refused.problem());
             assertEquals(lease, Files.readString(bird.lease));
+        }
+    }
+
+    @Test
+    void rejectedChangeOfAPathLengthKeepsTheLease() throws Exception {
+        try (var bird = RealBird.start(directory)) {
+            var announcer = bird.announcer();
+            announcer.announce(vips("10.99.0.10", "10.99.1.2"));
+            String lease = Files.readString(bird.lease);
+            Files.writeString(directory.resolve("bird.conf"), "this is no configuration;\n");
+
+            AnnounceResult refused = announcer.announce(vips("10.99.0.10", "10.99.1.2"), vips("10.99.1.2"));
+
+            assertTrue(refused.announced());
+            assertTrue(refused.problem().startsWith("BIRD rejected 'configure'"), refused.problem());
+            assertNotEquals(lease, Files.readString(bird.lease));
         }
     }
 

@@ -1,10 +1,10 @@
 package io.quorumlb.client.manifest;
 
-import io.quorumlb.service.NodeAddresses;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.SegmentChoice;
 import io.quorumlb.proto.v1.Segment;
+import io.quorumlb.service.NodeAddresses;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -27,6 +27,7 @@ final class SegmentChoices {
                         .toList(),
                 Stream.of(IpFamily.values())
                         .filter(family -> NodeAddresses.hasRouter(segment, family))
-                        .toList(), segment.getRouted());
+                        .toList(),
+                segment.getRouted());
     }
 }

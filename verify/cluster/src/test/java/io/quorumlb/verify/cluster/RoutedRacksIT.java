@@ -97,13 +97,25 @@ final class RoutedRacksIT {
             before.values().forEach(traffic -> assertFalse(traffic.members().containsKey("be3"), traffic.toString()));
             var during = CompletableFuture.supplyAsync(
                     () -> inBothModes(mode -> send(
-                            mode, "--source-ports", ports, "--rate", "" + NEW_PER_SECOND, "--timeout", NEW_TIMEOUT_SECONDS)),
+                            mode,
+                            "--source-ports",
+                            ports,
+                            "--rate",
+                            "" + NEW_PER_SECOND,
+                            "--timeout",
+                            NEW_TIMEOUT_SECONDS)),
                     Thread::startVirtualThread);
             PollTimer.start().always("new connections begin", Duration.ofSeconds(2), Optional::empty);
 
             try (var cut = new RunningFault("cut-rack", "rack2")) {
                 older.assertKept(survivors);
-                Stream.of(Mode.values()).forEach(mode -> measure(mode, leader, cut.begun(), requireNonNull(before.get(mode)), requireNonNull(during.join().get(mode))));
+                Stream.of(Mode.values())
+                        .forEach(mode -> measure(
+                                mode,
+                                leader,
+                                cut.begun(),
+                                requireNonNull(before.get(mode)),
+                                requireNonNull(during.join().get(mode))));
                 older.assertKept(survivors);
 
                 try (var newer = new Held()) {
@@ -126,6 +138,19 @@ final class RoutedRacksIT {
         Stream.of(all).forEach(held -> held.assertKept(survivors));
     }
 
+    /** The members in its subnet must follow the routes to another rack. */
+    @Test
+    void aNodeIsLostAndItsRackStays() {
+        Set<String> all = Set.of("be1", "be2", "be3", "be4");
+        try (var held = new Held()) {
+            PollTimer.start().always("copies are on their way", Duration.ofSeconds(2), Optional::empty);
+            try (var lost = new RunningFault("unplug-node", "n2")) {
+                held.assertKept(all);
+                assertKeptWhileReturning(lost, all, held);
+            }
+        }
+    }
+
     @Test
     void theLastRackServesWithoutAQuorum() {
         try (var held = new Held()) {
@@ -137,7 +162,8 @@ final class RoutedRacksIT {
                         "two racks lost: all new connections worked within %s",
                         Measurements.millis(Duration.between(last.begun(), Instant.now())));
                 Stream.of("[fd00:99::10]:80", "[fd00:99::11]:8081").forEach(lab::awaitServed);
-                for (String target : List.of("10.99.0.10:53", "10.99.0.11:5353", "[fd00:99::10]:53", "[fd00:99::11]:5353")) {
+                for (String target :
+                        List.of("10.99.0.10:53", "10.99.0.11:5353", "[fd00:99::10]:53", "[fd00:99::11]:5353")) {
                     Traffic datagrams = Traffic.send(lab.container("client"), target, "--udp", "--count", "50");
                     assertEquals(Map.of("be3", 50), datagrams.members(), target);
                 }
@@ -150,7 +176,8 @@ final class RoutedRacksIT {
 
     /** Prints the recovery times of the connections whose member has survived, and of all. */
     private void measure(Mode mode, String leader, Instant cut, Traffic before, Traffic during) {
-        Duration survivors = lastLoss(during, cut, port -> !"be2".equals(before.memberByPort().get(port)));
+        Duration survivors = lastLoss(
+                during, cut, port -> !"be2".equals(before.memberByPort().get(port)));
         Duration all = lastLoss(during, cut, _ -> true);
         Measurements.print(
                 "%s, leader %s: new connections to surviving members work after %s, all after %s (%s)",
@@ -174,7 +201,8 @@ final class RoutedRacksIT {
     private Optional<String> missingRoutes() {
         return Stream.of("10.99.0.10", "10.99.0.11")
                 .map(vip -> lab.container("spine").run("ip", "route", "show", vip))
-                .filter(route -> route.lines().filter(line -> line.contains("nexthop")).count() != 3)
+                .filter(route ->
+                        route.lines().filter(line -> line.contains("nexthop")).count() != 3)
                 .findFirst();
     }
 
@@ -182,7 +210,8 @@ final class RoutedRacksIT {
     private static <T> Map<Mode, T> inBothModes(Function<Mode, T> task) {
         Map<Mode, CompletableFuture<T>> running = Stream.of(Mode.values())
                 .collect(Collectors.toMap(
-                        mode -> mode, mode -> CompletableFuture.supplyAsync(() -> task.apply(mode), Thread::startVirtualThread)));
+                        mode -> mode,
+                        mode -> CompletableFuture.supplyAsync(() -> task.apply(mode), Thread::startVirtualThread)));
         Map<Mode, T> results = new TreeMap<>();
         running.forEach((mode, result) -> results.put(mode, result.join()));
         return results;
@@ -194,8 +223,10 @@ final class RoutedRacksIT {
 
         Held() {
             int first = NEXT_PORT.getAndAdd(HELD);
-            connections = inBothModes(mode -> HeldConnections.open(mode.target, first, first + HELD - 1, RESPONSE_TIMEOUT));
-            connections.forEach((mode, held) -> assertEquals(Map.of(), held.opened().broken(), mode.name()));
+            connections =
+                    inBothModes(mode -> HeldConnections.open(mode.target, first, first + HELD - 1, RESPONSE_TIMEOUT));
+            connections.forEach(
+                    (mode, held) -> assertEquals(Map.of(), held.opened().broken(), mode.name()));
         }
 
         private HeldConnections of(Mode mode) {
@@ -207,7 +238,8 @@ final class RoutedRacksIT {
             inBothModes(mode -> of(mode).ask()).forEach((mode, round) -> {
                 SortedMap<Integer, String> broken = new TreeMap<>();
                 of(mode).opened().members().forEach((port, member) -> {
-                    if (members.contains(member) && !member.equals(round.members().get(port))) {
+                    if (members.contains(member)
+                            && !member.equals(round.members().get(port))) {
                         broken.put(port, member + ": " + round.broken().get(port));
                     }
                 });

@@ -1,7 +1,5 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.net.Forwarding;
-import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.FailOpenPools;
 import io.quorumlb.consensus.pool.PoolGeneration;
@@ -9,6 +7,8 @@ import io.quorumlb.consensus.pool.TableCache;
 import io.quorumlb.maglev.PoolDefinition;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
+import io.quorumlb.net.Forwarding;
+import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.PoolStatus;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedPool;
 import java.util.Optional;
@@ -64,7 +64,9 @@ final class FailOpenTable {
                         Optional.of(TableCache.of(definition)),
                         PoolStatus.EMPTY,
                         pool.forwarding(),
-                        pool.forwarding() == Forwarding.TUNNEL && pool.status() != PoolStatus.EMPTY ? keepingConnections(pool) : pool.tracking(),
+                        pool.forwarding() == Forwarding.TUNNEL && pool.status() != PoolStatus.EMPTY
+                                ? keepingConnections(pool)
+                                : pool.tracking(),
                         pool.singlePrimary(),
                         pool.connectAttempts())
                 : pool;
@@ -77,7 +79,9 @@ final class FailOpenTable {
         SlotTable previous = SlotTable.of(
                 pool.id(),
                 Math.max(table.slots(), committed.slots()),
-                slot -> committed.previousOwner(slot) == SlotTable.NO_OWNER ? table.owner(slot % table.slots()) : committed.previousOwner(slot));
+                slot -> committed.previousOwner(slot) == SlotTable.NO_OWNER
+                        ? table.owner(slot % table.slots())
+                        : committed.previousOwner(slot));
         return new PoolTracking(
                 committed.epoch() == 0 ? EMERGENCY_EPOCH : committed.epoch(),
                 committed.previousOwners(),

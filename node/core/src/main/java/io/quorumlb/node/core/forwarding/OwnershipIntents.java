@@ -33,7 +33,7 @@ final class OwnershipIntents {
                 .withPeerSources(peerSources)
                 .withVips(vips(cluster, segment, self))
                 .withPeers(peers)
-.withRouted(segment.routed())
+                .withRouted(segment.routed())
                 .withRelayed(relayed(cluster, segment, self));
     }
 

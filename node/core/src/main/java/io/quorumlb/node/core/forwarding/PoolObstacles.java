@@ -1,18 +1,18 @@
 package io.quorumlb.node.core.forwarding;
 
-import java.util.stream.Stream;
-import io.quorumlb.net.TunnelType;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.Forwarding;
+import io.quorumlb.net.TunnelType;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.state.NodeSettings;
 import io.quorumlb.node.core.state.NodeState;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Finds the pools whose forwarding mode cannot work on this node. The configuration is valid all the same: nodes join

@@ -60,7 +60,10 @@ public final class ProbeObstacles {
         }
         return ProbeRoute.lacksMac(step, member.id())
                 ? Optional.of("no ARP/ND response from %s, so the VIPs cannot be probed at its MAC address"
-                        .formatted(step.log().cluster().model().nextHop(member, step.settings().nextHops())))
+                        .formatted(step.log()
+                                .cluster()
+                                .model()
+                                .nextHop(member, step.settings().nextHops())))
                 : Optional.empty();
     }
 

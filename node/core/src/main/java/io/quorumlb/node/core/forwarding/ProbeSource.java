@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.forwarding;
 
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.IpPrefix;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Segment;
@@ -12,6 +13,7 @@ import io.quorumlb.ovs.flow.InstalledFlow;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.Pipeline;
 import io.quorumlb.ovs.pipeline.intent.Port;
+import java.util.Comparator;
 import java.util.Optional;
 
 /** This node's local address for the probes into one network of a segment, or the reason why it has none. */
@@ -57,10 +59,20 @@ public sealed interface ProbeSource {
             return new Unavailable("port %s or interface %s of segment %s is missing or has no address"
                     .formatted(attachment.port(), attachment.interfaceName(), segment.name()));
         }
-        Optional<IpAddress> address =
-                port.get().addresses().stream().filter(own -> segment.routed() ? own.family() == family && own.routable() : prefix.get().contains(own)).findFirst();
+        ClusterNode self =
+                step.log().cluster().nodes().members().get(step.settings().self());
+        Optional<IpAddress> address = port.get().addresses().stream()
+                .filter(own -> segment.routed()
+                        ? own.family() == family && own.routable()
+                        : prefix.get().contains(own))
+                .min(Comparator.comparing(own ->
+                        !(segment.routed() && self != null && self.address().equals(own))));
         if (address.isEmpty()) {
-            return new Unattached("interface %s of segment %s has no %s".formatted(attachment.interfaceName(), segment.name(), segment.routed() ? family.label() + " address" : "address in " + prefix.get()));
+            return new Unattached("interface %s of segment %s has no %s"
+                    .formatted(
+                            attachment.interfaceName(),
+                            segment.name(),
+                            segment.routed() ? family.label() + " address" : "address in " + prefix.get()));
         }
         return isVerified(step.datapath(), segment, port.get()) || forwardsLocalTraffic(snapshot.get(), port.get())
                 ? new Found(address.get())

@@ -1,24 +1,24 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.consensus.model.ClusterNode;
-import io.quorumlb.net.IpAddress;
-import io.quorumlb.net.IpFamily;
-import io.quorumlb.net.ProbeNetwork;
-import io.quorumlb.net.TunnelType;
-import io.quorumlb.ovs.flow.SwitchSnapshot;
-import io.quorumlb.ovs.flow.SwitchPort;
-import io.quorumlb.ovs.connection.PeerTunnel;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
+import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.Protocol;
+import io.quorumlb.net.TunnelType;
 import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.node.core.network.LinkTargets;
 import io.quorumlb.node.core.network.state.NetworkView;
 import io.quorumlb.node.core.state.StepContext;
+import io.quorumlb.ovs.connection.PeerTunnel;
 import io.quorumlb.ovs.connection.Replication;
 import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.flow.SwitchPort;
+import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
@@ -45,7 +45,10 @@ public final class ReplicationPaths {
      * listeners need one, and exchanges no copies.
      */
     static Optional<Replication> desired(
-            ReconcileInputs inputs, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> ports, List<ServedListener> listeners) {
+            ReconcileInputs inputs,
+            SwitchSnapshot snapshot,
+            SortedMap<String, SegmentPort> ports,
+            List<ServedListener> listeners) {
         ClusterState cluster = inputs.cluster();
         if (cluster.connectionTag().isEmpty()) {
             return Optional.of(LOCAL_ONLY).filter(_ -> mayNeedTable(listeners));
@@ -115,16 +118,22 @@ public final class ReplicationPaths {
     }
 
     private static List<Replication.Peer> paths(
-            ReconcileInputs inputs, SwitchSnapshot snapshot, NodeId node, List<Segment> segments, SortedMap<String, SegmentPort> ports) {
+            ReconcileInputs inputs,
+            SwitchSnapshot snapshot,
+            NodeId node,
+            List<Segment> segments,
+            SortedMap<String, SegmentPort> ports) {
         List<Replication.Peer> paths = new ArrayList<>();
         for (Segment segment : segments) {
             SegmentPort attached = ports.get(segment.name());
             Optional<PeerTunnel> tunnel = segment.routed() ? tunnel(inputs, snapshot, node) : Optional.empty();
             if (attached != null && segment.routed() == tunnel.isPresent()) {
                 Port port = attached.port();
-                inputs.cluster().ownership()
+                inputs.cluster()
+                        .ownership()
                         .mac(node, segment.name())
-                        .ifPresent(remote -> paths.add(new Replication.Peer(port.number(), port.mac(), remote, tunnel)));
+                        .ifPresent(
+                                remote -> paths.add(new Replication.Peer(port.number(), port.mac(), remote, tunnel)));
             }
         }
         return paths;
@@ -144,7 +153,8 @@ public final class ReplicationPaths {
                 || remote.address().family() != IpFamily.IPV4) {
             return Optional.empty();
         }
-        IpAddress standIn = ProbeNetwork.Block.PEERS.standIn(IpFamily.IPV4, nodes.headMap(node).size());
+        IpAddress standIn = ProbeNetwork.Block.PEERS.standIn(
+                IpFamily.IPV4, nodes.headMap(node).size());
         return Optional.of(new PeerTunnel(
                 port.number(),
                 PeerTunnel.keyOf(inputs.cluster().connectionTag().orElseThrow()),

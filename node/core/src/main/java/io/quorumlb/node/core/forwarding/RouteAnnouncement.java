@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.node.core.forwarding.state.SegmentRoutes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.Model;
@@ -10,6 +9,7 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
 import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.forwarding.state.RouteState.Desired;
+import io.quorumlb.node.core.forwarding.state.SegmentRoutes;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.AttachmentCheck;
 import io.quorumlb.node.core.network.NetworkPolling;
@@ -76,12 +76,16 @@ public final class RouteAnnouncement {
     /** Takes BIRD's exports from the latest network poll and compares them with the committed configuration. */
     private static void observe(StepContext step) {
         RouteState before = step.announcement();
-        Optional<RouteExports> exports = step.network().view().flatMap(NetworkView::routes).map(seen -> seen.without(SegmentRouting.sources(step.log().cluster())));
+        Optional<RouteExports> exports = step.network()
+                .view()
+                .flatMap(NetworkView::routes)
+                .map(seen -> seen.without(SegmentRouting.sources(step.log().cluster())));
         RouteReport report = RouteGaps.report(
                 step.settings(),
                 step.log().cluster(),
                 exports.orElseGet(() -> RouteExports.all(before.vips())),
-                before.owned(), before.segment().demoted());
+                before.owned(),
+                before.segment().demoted());
         step.setAnnouncement(before.with().exports(exports).report(report).build());
         step.markDirtyIf(!report.equals(before.report()));
         logSessions(step, before.report().sessions(), report.sessions());
@@ -129,7 +133,7 @@ public final class RouteAnnouncement {
                 && step.now.reached(step.announcement().nextRenewal())
                 && RoutePreference.yields(step)
                 && before.vips().equals(step.announcement().vips())
-&& before.segment().equals(step.announcement().segment())) {
+                && before.segment().equals(step.announcement().segment())) {
             return;
         }
         // The watchdog acts if the route lease is not renewed. A node that has just resumed from a pause, or is
@@ -156,7 +160,10 @@ public final class RouteAnnouncement {
         step.setAnnouncement(
                 step.announcement().renewed(step.now.plus(PERIOD)).withExtendAt(Optional.of(step.now.plus(EXTENSION))));
         step.emit(
-                announces ? new NodeEffect.Announce(step.announcement().addresses(), step.announcement().backups())
+                announces
+                        ? new NodeEffect.Announce(
+                                step.announcement().addresses(),
+                                step.announcement().backups())
                         : new NodeEffect.Withdraw(step.announcement().reason()));
     }
 
@@ -354,7 +361,11 @@ public final class RouteAnnouncement {
 
     private static void setSegmentRoutes(StepContext step, SegmentRoutes routes) {
         if (!routes.equals(step.announcement().segment())) {
-            step.setAnnouncement(step.announcement().with().segment(routes).nextRenewal(step.now).build());
+            step.setAnnouncement(step.announcement()
+                    .with()
+                    .segment(routes)
+                    .nextRenewal(step.now)
+                    .build());
         }
     }
 

@@ -24,7 +24,11 @@ final class RouteGaps {
     private RouteGaps() {}
 
     static RouteReport report(
-            NodeSettings settings, ClusterState cluster, RouteExports exports, SortedSet<IpAddress> owned, boolean demoted) {
+            NodeSettings settings,
+            ClusterState cluster,
+            RouteExports exports,
+            SortedSet<IpAddress> owned,
+            boolean demoted) {
         SortedSet<IpAddress> required = RouteState.requiredVips(cluster);
         List<RouteGap> gaps = new ArrayList<>();
         for (IpFamily family : IpFamily.values()) {
@@ -50,7 +54,8 @@ final class RouteGaps {
                 gaps.add(gap(all, withheld, false, vips -> reason + vips));
             }
         }
-        return new RouteReport(exports.sessions(), gaps, exports.lastResort() || (demoted && exports.announced()), !settings.bgp());
+        return new RouteReport(
+                exports.sessions(), gaps, exports.lastResort() || (demoted && exports.announced()), !settings.bgp());
     }
 
     private static RouteGap gap(

@@ -1,22 +1,23 @@
 package io.quorumlb.node.core.forwarding;
 
-import io.quorumlb.node.core.report.state.NodeReport;
-import io.quorumlb.node.core.report.state.BgpSession;
-import java.util.List;
-import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.node.core.ranking.state.PeerPathState;
-import io.quorumlb.node.core.forwarding.state.RouteState;
-import io.quorumlb.node.core.forwarding.state.Reachability;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.TunnelType;
+import io.quorumlb.node.core.forwarding.state.Reachability;
+import io.quorumlb.node.core.forwarding.state.RouteState;
 import io.quorumlb.node.core.forwarding.state.SegmentRoutes;
 import io.quorumlb.node.core.install.state.TableGap;
 import io.quorumlb.node.core.network.AddressRedirects;
 import io.quorumlb.node.core.ranking.PeerPathProbe;
+import io.quorumlb.node.core.ranking.state.PeerPathState;
+import io.quorumlb.node.core.report.state.BgpSession;
+import io.quorumlb.node.core.report.state.NodeReport;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -33,7 +34,11 @@ final class SegmentRouting {
         SortedSet<IpAddress> backups = new TreeSet<>();
         for (SegmentPort segment : verified.segments().values()) {
             if (segment.routed() && step.settings().bgp()) {
+                // Without the tunnel, the node has no copies of its peers' connections.
+                boolean hasCopies =
+                        TunnelIntents.obstacle(step.state(), TunnelType.VXLAN).isEmpty();
                 segment.attracted()
+                        .filter(address -> hasCopies || segment.gateways().contains(address))
                         .filter(address -> verified.nextHop(address.family()).isPresent()
                                 && AddressRedirects.reachesSwitch(
                                         step.network().view(), step.settings().uplink(), address))
@@ -54,7 +59,8 @@ final class SegmentRouting {
     /** Notes which paths are lost. A controller that has just started has heard nobody yet, and must change no route for that. */
     static void checkPaths(StepContext step) {
         RouteState before = step.announcement();
-        boolean checks = before.desired() != RouteState.Desired.UNDECIDED && step.log().cluster().model().routedSegment().isPresent();
+        boolean checks = before.desired() != RouteState.Desired.UNDECIDED
+                && step.log().cluster().model().routedSegment().isPresent();
         Reachability racks = before.racks().after(checks && isCutOff(step), step.now);
         Reachability replies = before.replies().after(checks && !attractsReplies(step), step.now);
         if (!racks.equals(before.racks()) || !replies.equals(before.replies())) {
@@ -63,21 +69,29 @@ final class SegmentRouting {
     }
 
     private static boolean isCutOff(StepContext step) {
-        return step.settings().voters().stream().filter(voter -> responds(step, voter)).count() < step.settings().majority();
+        return step.settings().voters().stream()
+                        .filter(voter -> responds(step, voter))
+                        .count()
+                < step.settings().majority();
     }
 
     /** Returns true if this node or a peer exports the source addresses. A peer's VIP routes imply that. */
     private static boolean attractsReplies(StepContext step) {
         List<BgpSession> sessions = step.announcement().report().sessions();
-        return (!step.announcement().segment().sources().isEmpty() && (sessions.isEmpty() || sessions.stream().anyMatch(BgpSession::established)))
+        return (!step.announcement().segment().sources().isEmpty()
+                        && (sessions.isEmpty() || sessions.stream().anyMatch(BgpSession::established)))
                 || step.gossip().peers().entrySet().stream()
                         .filter(peer -> !PeerPathProbe.silent(step, peer.getKey()))
-                        .anyMatch(peer -> peer.getValue().report().filter(NodeReport::announced).isPresent());
+                        .anyMatch(peer -> peer.getValue()
+                                .report()
+                                .filter(NodeReport::announced)
+                                .isPresent());
     }
 
     /** A switch without a controller counts, because its spare routes would beat this node's backups. */
     private static boolean responds(StepContext step, NodeId node) {
-        return !PeerPathProbe.staysSilent(step, node) || PeerPathProbe.finding(step, node) == PeerPathState.Result.ANSWERS;
+        return !PeerPathProbe.staysSilent(step, node)
+                || PeerPathProbe.finding(step, node) == PeerPathState.Result.ANSWERS;
     }
 
     /**
@@ -86,14 +100,19 @@ final class SegmentRouting {
      * changes nothing.
      */
     static boolean isDemoted(StepContext step) {
-        return step.announcement().racks().lost() || (step.announcement().segment().demoted() && !hasCaughtUp(step));
+        return step.announcement().racks().lost()
+                || (step.announcement().segment().demoted() && !hasCaughtUp(step));
     }
 
     private static boolean hasCaughtUp(StepContext step) {
         return !step.log().isLeaderless()
                 && step.takeover().emergency().members().isEmpty()
                 && step.datapath().verified().isPresent()
-                && step.datapath().table().gap().filter(gap -> gap.kind() != TableGap.Kind.TOLERATED).isEmpty()
+                && step.datapath()
+                        .table()
+                        .gap()
+                        .filter(gap -> gap.kind() != TableGap.Kind.TOLERATED)
+                        .isEmpty()
                 && step.gossip().peers().values().stream()
                         .flatMap(peer -> peer.report().stream())
                         .allMatch(report -> report.appliedIndex() <= step.log().appliedIndex());

@@ -224,7 +224,8 @@ final class TableGaps {
             return Optional.of(new Cause(Kind.POSSIBLE, "its switch did not respond"));
         }
         // The routers move a rack's traffic within a second, before its peers count as unreachable.
-        return cutOff || step.announcement().racks().lost() ? Optional.of(new Cause(Kind.POSSIBLE, "it lost contact with the other nodes"))
+        return cutOff || step.announcement().racks().lost()
+                ? Optional.of(new Cause(Kind.POSSIBLE, "it lost contact with the other nodes"))
                 : Optional.empty();
     }
 

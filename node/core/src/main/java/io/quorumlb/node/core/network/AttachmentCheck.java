@@ -72,7 +72,8 @@ public final class AttachmentCheck {
                     .formatted(settings.uplink().interfaceName(), family.label()));
         }
         for (Segment segment : model.segments().values()) {
-            Optional<IpPrefix> network = segment.network(family).filter(_ -> !segment.routed()).map(Segment.Network::prefix);
+            Optional<IpPrefix> network =
+                    segment.network(family).filter(_ -> !segment.routed()).map(Segment.Network::prefix);
             Optional<Attachment> attachment =
                     Optional.ofNullable(settings.segments().get(segment.name()));
             Optional<String> lacking = attachment

@@ -1,11 +1,10 @@
 package io.quorumlb.node.core.network;
 
-import io.quorumlb.node.core.forwarding.state.Reachability;
-import java.util.Comparator;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.node.core.forwarding.state.Reachability;
 import io.quorumlb.node.core.network.state.LinkCheck;
 import io.quorumlb.node.core.network.state.LinkTarget;
 import io.quorumlb.node.core.network.state.Neighbour;
@@ -14,6 +13,7 @@ import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.NeighbourRequest;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -44,7 +44,8 @@ public final class Isolation {
     public static Isolation of(StepContext step, Member member) {
         Model model = step.log().cluster().model();
         Optional<String> segment = model.segments().find(member.segmentId()).map(Segment::name);
-        Optional<IpAddress> router = segment.map(_ -> model.nextHop(member, step.settings().nextHops()))
+        Optional<IpAddress> router = segment.map(
+                        _ -> model.nextHop(member, step.settings().nextHops()))
                 .filter(hop -> !hop.equals(member.key().address()));
         return new Isolation(
                 step,
@@ -58,13 +59,16 @@ public final class Isolation {
 
     /** Returns true if the link is down, or the hosts or racks that should respond do not. */
     public boolean holds() {
-        return routedPaths().anyMatch(Reachability::lost) || check.filter(link -> link.downRounds() > 0 || (link.isSilent(step.now) && hasReferences(link)))
-                .isPresent();
+        return routedPaths().anyMatch(Reachability::lost)
+                || check.filter(link -> link.downRounds() > 0 || (link.isSilent(step.now) && hasReferences(link)))
+                        .isPresent();
     }
 
     /** Returns the end of the last isolation; empty if there was none. */
     public Optional<MonotonicTime> endedAt() {
-        return Stream.concat(check.flatMap(LinkCheck::restoredAt).stream(), routedPaths().flatMap(path -> path.restoredAt().stream()))
+        return Stream.concat(
+                        check.flatMap(LinkCheck::restoredAt).stream(),
+                        routedPaths().flatMap(path -> path.restoredAt().stream()))
                 .max(Comparator.comparingLong(MonotonicTime::nanos));
     }
 

@@ -1,10 +1,10 @@
 package io.quorumlb.node.core.network;
 
-import io.quorumlb.net.IpFamily;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.LinkCheck;
@@ -41,7 +41,9 @@ public final class LinkTargets {
                 }
                 Stream.of(IpFamily.values())
                         .flatMap(family -> segment.router(family, settings.nextHops()).stream())
-                        .filter(router -> members(model, segment).map(member -> model.nextHop(member, settings.nextHops())).anyMatch(router::equals))
+                        .filter(router -> members(model, segment)
+                                .map(member -> model.nextHop(member, settings.nextHops()))
+                                .anyMatch(router::equals))
                         .forEach(router -> targets.add(new LinkTarget(link, name, Optional.of(router))));
             }
         }

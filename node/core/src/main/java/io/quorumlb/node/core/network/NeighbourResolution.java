@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.network;
 
-import io.quorumlb.net.IpFamily;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.OutgoingMembers;
 import io.quorumlb.consensus.model.Member;
@@ -10,6 +9,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.monitor.MonitorCheck;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.install.state.BuiltTable;
 import io.quorumlb.node.core.memo.DerivedMap;
@@ -103,7 +103,10 @@ public final class NeighbourResolution {
     }
 
     private static LocalLinks links(StepContext step) {
-        return LocalLinks.of(step.settings().segments(), step.settings().nextHops(), step.network().view());
+        return LocalLinks.of(
+                step.settings().segments(),
+                step.settings().nextHops(),
+                step.network().view());
     }
 
     /** Returns the current MAC addresses of the members. */
@@ -303,7 +306,8 @@ public final class NeighbourResolution {
     /** Returns the MAC address of the uplink's router; empty if there is none, or it is unresolved. */
     public static Optional<MacAddress> nextHopMac(StepContext step, IpFamily family) {
         return Optional.ofNullable(step.settings().nextHops().get(family))
-                .flatMap(router -> new NeighbourMacs(step.neighbours()).mac(step.settings().uplink().interfaceName(), router));
+                .flatMap(router -> new NeighbourMacs(step.neighbours())
+                        .mac(step.settings().uplink().interfaceName(), router));
     }
 
     /** Returns the request for an address; empty while the node has no address of that family on the interface. */

@@ -1,6 +1,5 @@
 package io.quorumlb.node.core.path;
 
-import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
@@ -9,6 +8,7 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
+import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
 import io.quorumlb.node.core.network.state.LinkCheck;
 import io.quorumlb.node.core.network.state.LinkTarget;
@@ -50,7 +50,8 @@ final class EchoHosts {
         this.link = link;
         this.segment = step.log().cluster().model().segments().values().stream()
                 // The peers of a routed segment are in other subnets, as they may be on an uplink.
-                .filter(candidate -> !candidate.routed() && LinkTarget.nameOf(candidate.name()).equals(name))
+                .filter(candidate -> !candidate.routed()
+                        && LinkTarget.nameOf(candidate.name()).equals(name))
                 .findFirst();
     }
 
@@ -98,7 +99,9 @@ final class EchoHosts {
                 ? segment.map(known -> report.addresses().get(known.name()))
                 : report.uplinkAddresses().stream().filter(this::isOnLink).findFirst();
         Optional<MacAddress> mac = segment.isPresent()
-                ? segment.flatMap(known -> known.routed() ? address.flatMap(peer -> NeighbourResolution.nextHopMac(step, peer.family())) : Optional.ofNullable(report.links().get(known.name())).map(NodeLink::mac))
+                ? segment.flatMap(known -> known.routed()
+                        ? address.flatMap(peer -> NeighbourResolution.nextHopMac(step, peer.family()))
+                        : Optional.ofNullable(report.links().get(known.name())).map(NodeLink::mac))
                 : report.uplinkMac();
         if (address.isEmpty() || mac.isEmpty()) {
             return;

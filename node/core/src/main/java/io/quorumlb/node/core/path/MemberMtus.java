@@ -123,7 +123,11 @@ final class MemberMtus {
 
     private Optional<Larger> onSegment(int pathId) {
         Member member = model.members().get(PathIds.memberOf(pathId));
-        if (member == null || model.segments().find(member.segmentId()).filter(segment -> segment.isRemote(member.key().address())).isPresent()) {
+        if (member == null
+                || model.segments()
+                        .find(member.segmentId())
+                        .filter(segment -> segment.isRemote(member.key().address()))
+                        .isPresent()) {
             return Optional.empty();
         }
         int mtu = step.paths().histories().find(pathId).orElseThrow().mtu();

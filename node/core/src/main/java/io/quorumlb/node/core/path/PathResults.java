@@ -121,7 +121,8 @@ public final class PathResults {
                 && isHeldBySilentNode(step, route.check().source())) {
             return false; // The member's reply goes to that node, which may be unable to relay it.
         }
-        if (outcome == PathCheck.Outcome.TIMED_OUT && step.announcement().replies().lost()) {
+        if (outcome == PathCheck.Outcome.TIMED_OUT
+                && step.announcement().replies().lost()) {
             return false; // The member's reply has no route.
         }
         if (outcome == PathCheck.Outcome.TIMED_OUT && mayBeTakenOver(step)) {

@@ -1,17 +1,17 @@
 package io.quorumlb.node.core.query;
 
-import io.quorumlb.node.core.report.ClusterViews;
-import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.state.BgpSession;
 import io.quorumlb.node.core.report.state.Condition;
 import io.quorumlb.node.core.report.state.FindingCode;
 import io.quorumlb.node.core.state.NodeState;
+import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.packet.EchoBurst;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import java.time.Duration;
@@ -64,8 +64,11 @@ public final class RoutedPaths {
             }
             network.gateways().forEach((node, gateway) -> {
                 if (node.equals(self) && announces(state, gateway)) {
-                    probes.add(new Probe(node, Way.OWN_ROUTER, new EchoBurst(source, gateway, router, 1, List.of(), ONE_ROUTER)));
-                } else if (!node.equals(self) && responds(state, node, gateway, now) && hasTunnel(state, verified, node, segment)) {
+                    probes.add(new Probe(
+                            node, Way.OWN_ROUTER, new EchoBurst(source, gateway, router, 1, List.of(), ONE_ROUTER)));
+                } else if (!node.equals(self)
+                        && responds(state, node, gateway, now)
+                        && hasTunnel(state, verified, node, segment)) {
                     probes.add(new Probe(node, Way.ROUTERS, new EchoBurst(source, gateway, router, 1, List.of())));
                     probes.add(new Probe(node, Way.TUNNEL, new EchoBurst(source, gateway, local.mac(), 1, List.of())));
                 }
@@ -76,11 +79,14 @@ public final class RoutedPaths {
 
     /** Returns the interface that the requests leave from. */
     public static Optional<InterfaceAddress> uplink(NodeState state) {
-        return state.network().view().map(view -> view.interfaces().get(state.settings().uplink().interfaceName()));
+        return state.network()
+                .view()
+                .map(view -> view.interfaces().get(state.settings().uplink().interfaceName()));
     }
 
     private static boolean serves(NodeState state, NodeId node) {
-        return state.cluster().inService(node) && state.cluster().nodes().maintenance(node).isEmpty();
+        return state.cluster().inService(node)
+                && state.cluster().nodes().maintenance(node).isEmpty();
     }
 
     /** A session that is down has its own finding. */
@@ -121,7 +127,8 @@ public final class RoutedPaths {
      */
     public static List<Condition> findings(
             NodeState state, MonotonicTime now, List<Probe> sent, Collection<Probe> lost, Duration lasted) {
-        List<Probe> replied = sent.stream().filter(probe -> !lost.contains(probe)).toList();
+        List<Probe> replied =
+                sent.stream().filter(probe -> !lost.contains(probe)).toList();
         return probes(state, now).stream()
                 .filter(lost::contains)
                 .filter(probe -> ClusterViews.view(state, probe.node(), now).record().stream()
@@ -144,7 +151,8 @@ public final class RoutedPaths {
                 Optional.of(Condition.ofNode(
                                 lost.node().value(),
                                 FindingCode.GATEWAY_UNROUTED,
-                                "gateway address %s does not respond to node %s through the routers".formatted(gateway, self)))
+                                "gateway address %s does not respond to node %s through the routers"
+                                        .formatted(gateway, self)))
                         .filter(_ -> replied.stream()
                                 .anyMatch(other -> other.way() == Way.OWN_ROUTER
                                         && other.burst().target().family() == gateway.family()));

@@ -28,7 +28,8 @@ final class RoutedSetup {
         for (IpFamily family : IpFamily.values()) {
             // The tunnels between the nodes use IPv4.
             boolean ipv4 = family == IpFamily.IPV4;
-            if ((ipv4 || segment.network(family).isPresent()) && !settings.nextHops().containsKey(family)) {
+            if ((ipv4 || segment.network(family).isPresent())
+                    && !settings.nextHops().containsKey(family)) {
                 problems.add("node.yaml has no uplink.nextHop%s, the node's own %s router"
                         .formatted(ipv4 ? "" : "6", family.label()));
             }

@@ -295,7 +295,9 @@ public final class PeerPathProbe {
                 .nodeLinks()
                 .getOrDefault(node, new TreeMap<>())
                 .forEach((name, link) -> model.segment(name)
-                        .filter(segment -> link.shared() || segment.routed() || model.ownedVips().containsValue(segment))
+                        .filter(segment -> link.shared()
+                                || segment.routed()
+                                || model.ownedVips().containsValue(segment))
                         .flatMap(segment -> echoProbe(step, node, segment, link.mac()))
                         .ifPresent(probes::add));
         return probes;
@@ -312,7 +314,10 @@ public final class PeerPathProbe {
         return segment.gateways(node).stream()
                 .flatMap(gateway -> NeighbourResolution.request(step, new NeighbourKey(name, gateway)).stream())
                 .findFirst()
-                .flatMap(route -> (segment.routed() ? NeighbourResolution.nextHopMac(step, route.target().family()) : Optional.of(mac))
+                .flatMap(route -> (segment.routed()
+                                ? NeighbourResolution.nextHopMac(
+                                        step, route.target().family())
+                                : Optional.of(mac))
                         .map(hop -> new NodeEffect.ProbePeerPath(
                                 node,
                                 route.source(),

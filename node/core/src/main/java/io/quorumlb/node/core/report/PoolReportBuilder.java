@@ -174,9 +174,11 @@ public final class PoolReportBuilder {
 
     /** Names the address that does not resolve: for a member behind a router, that is the router. */
     private static String unresolved(NodeState state, ServedMember member) {
- Model model = state.cluster().model();
-        IpAddress nextHop =
-                model.members().find(member.id()).map(found -> model.nextHop(found, state.settings().nextHops())).orElse(member.address());
+        Model model = state.cluster().model();
+        IpAddress nextHop = model.members()
+                .find(member.id())
+                .map(found -> model.nextHop(found, state.settings().nextHops()))
+                .orElse(member.address());
         return nextHop.equals(member.address()) ? nextHop.toString() : "router " + nextHop;
     }
 }

@@ -86,7 +86,10 @@ public final class EmergencyTables {
         }
         boolean empty = cluster.empty(pool.id());
         boolean sheds = sheds(step, generation, inUse);
-        if (!inUse && !empty && !sheds && !generation.eligible().stream().allMatch(member -> isDown(step, member.id()))) {
+        if (!inUse
+                && !empty
+                && !sheds
+                && !generation.eligible().stream().allMatch(member -> isDown(step, member.id()))) {
             return Optional.empty();
         }
         List<Member> enabled = cluster.model().presentMembersOf(pool.id()).stream()
@@ -119,7 +122,9 @@ public final class EmergencyTables {
                 && generation.eligible().stream()
                         .flatMap(member -> step.probes().find(member.id()).stream())
                         // A node without contact to the other racks gives a silent member no health.
-                        .anyMatch(probe -> !probe.up() && (probe.health().isPresent() || probe.unanswered().isPresent()));
+                        .anyMatch(probe -> !probe.up()
+                                && (probe.health().isPresent()
+                                        || probe.unanswered().isPresent()));
     }
 
     private static boolean isDown(StepContext step, int member) {

@@ -60,8 +60,8 @@ public final class AddressConflicts {
         verified.segments()
                 .forEach((name, port) -> Optional.ofNullable(
                                 step.settings().segments().get(name))
-                        .ifPresent(link ->
-                                port.neighbourAddresses().forEach(address -> watched.put(address, link.interfaceName()))));
+                        .ifPresent(link -> port.neighbourAddresses()
+                                .forEach(address -> watched.put(address, link.interfaceName()))));
         String uplink = step.settings().uplink().interfaceName();
         Model model = step.log().cluster().model();
         step.network().view().filter(_ -> step.settings().bgp()).ifPresent(view -> {

@@ -37,7 +37,11 @@ public record Step(Duration offset, Action action, List<String> targets, List<St
     public SortedMap<Kind, List<String>> disruptions() {
         return new TreeMap<>(
                 action.targets == Action.Targets.RACK
-                        ? Map.of(action.kind(), targets.subList(0, 1), Kind.UNPLUG_MEMBER, targets.subList(1, targets.size()))
+                        ? Map.of(
+                                action.kind(),
+                                targets.subList(0, 1),
+                                Kind.UNPLUG_MEMBER,
+                                targets.subList(1, targets.size()))
                         : Map.of(action.kind(), targets));
     }
 

@@ -65,7 +65,10 @@ public record RouteState(
     public static RouteState initial(MonotonicTime now) {
         return new RouteState(
                 Desired.UNDECIDED,
-                new TreeSet<>(), SegmentRoutes.NONE, Reachability.INTACT, Reachability.INTACT,
+                new TreeSet<>(),
+                SegmentRoutes.NONE,
+                Reachability.INTACT,
+                Reachability.INTACT,
                 new TreeSet<>(),
                 "starting: flows are not verified yet",
                 false,

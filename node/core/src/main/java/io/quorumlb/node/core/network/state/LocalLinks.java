@@ -1,7 +1,7 @@
 package io.quorumlb.node.core.network.state;
 
-import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.IpAddress;
+import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.MacAddress;
 import java.util.Collections;
 import java.util.Optional;
@@ -15,8 +15,14 @@ import java.util.TreeMap;
  * @param hostMacs the host's addresses on its shared links, each with the interface's MAC address
  * @param nextHops the routers on the uplink, which are also those of a routed segment
  */
-public record LocalLinks(SortedMap<String, Attachment> attachments, SortedMap<NeighbourKey, MacAddress> hostMacs, SortedMap<IpFamily, IpAddress> nextHops) {
-    public static LocalLinks of(SortedMap<String, Attachment> attachments, SortedMap<IpFamily, IpAddress> nextHops, Optional<NetworkView> network) {
+public record LocalLinks(
+        SortedMap<String, Attachment> attachments,
+        SortedMap<NeighbourKey, MacAddress> hostMacs,
+        SortedMap<IpFamily, IpAddress> nextHops) {
+    public static LocalLinks of(
+            SortedMap<String, Attachment> attachments,
+            SortedMap<IpFamily, IpAddress> nextHops,
+            Optional<NetworkView> network) {
         SortedMap<NeighbourKey, MacAddress> macs = new TreeMap<>();
         for (Attachment link : attachments.values()) {
             if (link.shared()) {
