@@ -123,8 +123,11 @@ public class RoutedPacketsTest {
             serve(TrackingFixture.handingOver(
                     1, TrackingFixture.reweighted(both, 256, 10, 0), TrackingFixture.reweighted(both, 256, 0, 10)));
             net.nodes().forEach(FlatNode::stopController);
+            // The userspace datapath loses the first packet of each tunnel.
+            Conditions.await(() -> isCopied(net.farClient().connect(vip(), PORT)));
             Greeting open = net.farClient().connect(vip(), PORT);
             assertEquals("member3", open.server());
+            Conditions.await(() -> isCopied(open));
 
             for (int node : new int[] {1, 2, 3}) {
                 route(node, 1);
@@ -169,6 +172,12 @@ public class RoutedPacketsTest {
     /** The userspace datapath loses the first packet of each tunnel. */
     private void awaitPing(FlatHost sender) {
         Conditions.await(() -> sender.attemptPing(gateway(family, 1)).equals(FlatHost.OK));
+    }
+
+    private boolean isCopied(Greeting connection) {
+        String entry = "dst=%s,sport=%d,".formatted(vip(), connection.clientPort());
+        return net.nodes().stream()
+                .allMatch(node -> node.ovs().appctl("dpctl/dump-conntrack").contains(entry));
     }
 
     private IpAddress vip() {

@@ -193,8 +193,7 @@ public final class RouteAnnouncement {
     }
 
     private static void decide(StepContext step) {
-
-        SegmentRouting.checkPaths(step);
+        step.setAnnouncement(SegmentRouting.withPaths(step));
         SegmentRoutes segment = step.announcement().segment();
         if (SegmentRouting.isDemoted(step) != segment.demoted()) {
             setSegmentRoutes(step, new SegmentRoutes(segment.sources(), segment.backups(), !segment.demoted()));

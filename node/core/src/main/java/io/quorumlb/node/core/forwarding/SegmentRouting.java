@@ -56,16 +56,19 @@ final class SegmentRouting {
         return cluster.model().routedSegment().map(Segment::allSources).orElseGet(TreeSet::new);
     }
 
-    /** Notes which paths are lost. A controller that has just started has heard nobody yet, and must change no route for that. */
-    static void checkPaths(StepContext step) {
+    /**
+     * Returns the route state with the paths that are lost now. A controller that has just started has heard nobody yet,
+     * and must change no route for that.
+     */
+    static RouteState withPaths(StepContext step) {
         RouteState before = step.announcement();
         boolean checks = before.desired() != RouteState.Desired.UNDECIDED
                 && step.log().cluster().model().routedSegment().isPresent();
         Reachability racks = before.racks().after(checks && isCutOff(step), step.now);
         Reachability replies = before.replies().after(checks && !attractsReplies(step), step.now);
-        if (!racks.equals(before.racks()) || !replies.equals(before.replies())) {
-            step.setAnnouncement(before.with().racks(racks).replies(replies).build());
-        }
+        return racks.equals(before.racks()) && replies.equals(before.replies())
+                ? before
+                : before.with().racks(racks).replies(replies).build();
     }
 
     private static boolean isCutOff(StepContext step) {
