@@ -39,9 +39,6 @@ x-router: &router
     net.ipv4.ip_forward: 1
     net.ipv6.conf.all.disable_ipv6: 0
     net.ipv6.conf.all.forwarding: 1
-    # A redirect would tie a member to the node in its rack.
-    net.ipv4.conf.all.send_redirects: 0
-    net.ipv4.conf.default.send_redirects: 0
     # ECMP hashes addresses, protocol and ports (0x37). Policy 1 would take the sender's random socket hash, which a veth keeps.
     net.ipv4.fib_multipath_hash_policy: 3
     net.ipv4.fib_multipath_hash_fields: 55
