@@ -123,7 +123,7 @@ record BirdConfiguration(Environment environment) {
         return header(text) + text;
     }
 
-    /** Returns the line by which a later init or join recognises that nobody has edited the statements. */
+    /** Returns the header with the checksum by which a later init or join detects an unedited file. */
     private static String header(String text) {
         return "# lbnode wrote this file (%08x). Once you edit it, lbnode leaves it alone.\n"
                 .formatted(statements(text).hashCode());

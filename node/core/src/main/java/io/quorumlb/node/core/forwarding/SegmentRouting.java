@@ -57,8 +57,8 @@ final class SegmentRouting {
     }
 
     /**
-     * Returns the route state with the paths that are lost now. A controller that has just started has heard nobody yet,
-     * and must change no route for that.
+     * Returns the route state with the paths that are lost now. A controller that has just started has no heartbeats
+     * yet, which must not change its routes.
      */
     static RouteState withPaths(StepContext step) {
         RouteState before = step.announcement();
