@@ -23,9 +23,11 @@ import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.ovs.flow.Action;
 import io.quorumlb.ovs.flow.DatapathType;
+import io.quorumlb.ovs.flow.Field;
 import io.quorumlb.ovs.flow.Instruction;
 import io.quorumlb.ovs.flow.Match;
 import io.quorumlb.ovs.flow.Nat;
+import io.quorumlb.ovs.flow.Ports;
 import io.quorumlb.ovs.pipeline.egress.EgressFlows;
 import io.quorumlb.ovs.pipeline.ingress.ResponderFlows;
 import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
@@ -94,7 +96,22 @@ final class KnownRequestFlows {
                     Match.of(),
                     Cookie.of(Cookie.Kind.REPORT, 0, PipelineTable.REPORT.id()),
                     SourceNatFlows.toController(SourceNatFlows.REPORT_METER).apply());
+            for (IpFamily family : IpFamily.values()) {
+                addCopyEnd(TcpFlags.fin(family), SourceNatState.mark(CLOSED, RESET));
+                addCopyEnd(TcpFlags.rst(family), SourceNatState.mark(CLOSED | RESET, 0));
+            }
         }
+    }
+
+    /** Only the switch knows whether the client has just reused the port of a connection that has ended at a peer. */
+    private void addCopyEnd(Match end, Action mark) {
+        Match own = end.with(Field.IN_PORT, Integer.toUnsignedLong(Ports.controller()));
+        flows.add(
+                ReportPriority.CLOSE_COPY,
+                inState(marked(own, COPIED, 0), 0, 0),
+                COOKIE,
+                Instruction.ApplyActions.of(SourceNatState.commit(zone, mark)));
+        flows.add(ReportPriority.NO_COPY, own, COOKIE);
     }
 
     private void addLookup(IpFamily family) {

@@ -69,6 +69,12 @@ final class Priorities {
 
     /** Table 53. */
     static final class ReportPriority {
+        /** Marks a copy as closed at the controller's FIN or reset, unless a new connection has replaced it. */
+        static final Priority CLOSE_COPY = Priority.of(REPORT, 120);
+
+        /** Drops those packets otherwise. */
+        static final Priority NO_COPY = Priority.of(REPORT, 110);
+
         static final Priority CLIENT_SIDE = Priority.of(REPORT, 100);
 
         private ReportPriority() {}
@@ -229,6 +235,9 @@ final class Priorities {
 
         /** A response to a path check. */
         static final Priority CHECK_RESPONSE = Priority.of(CLIENT_REPLY, 65);
+
+        /** An untranslated SYN-ACK that table 0 has relayed already. */
+        static final Priority UNKNOWN_HANDSHAKE = Priority.of(CLIENT_REPLY, 61);
 
         /** An untranslated TCP packet to an address for which this node responds. */
         static final Priority UNKNOWN = Priority.of(CLIENT_REPLY, 60);

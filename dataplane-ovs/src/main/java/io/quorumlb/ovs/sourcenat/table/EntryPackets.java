@@ -72,6 +72,14 @@ public record EntryPackets(ConntrackZones zones) {
                 client.request(), TcpHeader.RST | TcpHeader.ACK, pass(zones.clientSide()), pass(zones.memberSide()));
     }
 
+    /** Sets both FIN bits of a client side that is still a copy. */
+    OutgoingFrame markClosed(ClientSide client) {
+        return packet(
+                client.request(),
+                TcpHeader.ACK | (client.wasReset() ? TcpHeader.RST : TcpHeader.FIN),
+                new Action.Conntrack(zones.clientSide(), PipelineTable.REPORT.id()));
+    }
+
     /** Makes the switch report a client side, whose translated source port it has chosen. */
     OutgoingFrame report(ClientSide client) {
         return packet(

@@ -500,7 +500,7 @@ public final class UserspaceNatTable implements NatTable {
         execute(requests);
     }
 
-    /** No FIN bit is written: the client may have reused the entry, which the index learns only from its next ACK. */
+    /** No FIN bit is written directly: the client may have reused the entry, which the index learns only from its next ACK. */
     private void update(Known known, Change change, List<PacketInResponse> requests) {
         ClientSide after = change.after();
         NatConnection connection = index.read(known).with(after);
@@ -511,7 +511,7 @@ public final class UserspaceNatTable implements NatTable {
             }
             if (!known.isClosedInConntrack()) {
                 known.track(Fins.BOTH);
-                requests.add(packets.close(after));
+                requests.addAll(List.of(packets.markClosed(after), packets.close(after)));
             }
             index.set(known, after.expiringIn(CLOSED_POLICY_SECONDS));
         } else if (known.entries() == Entries.INHERITED) {

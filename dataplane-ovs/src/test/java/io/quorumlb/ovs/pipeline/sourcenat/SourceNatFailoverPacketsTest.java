@@ -372,13 +372,17 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
 
     /** As after a failover during the handshake. The member either still has the earlier socket or rejects its packets. */
     @ParameterizedTest
-    @CsvSource({"IPV4, true", "IPV4, false", "IPV6, true", "IPV6, false"})
-    void youngConnectionSurvivesAMoveToTheClosedEntriesOfItsClientPort(IpFamily tested, boolean memberFirst)
-            throws DatapathException {
+    @CsvSource({"IPV4, true, 2", "IPV4, false, 2", "IPV6, true, 2", "IPV6, false, 2", "IPV4, true, 3", "IPV6, false, 3"
+    })
+    void youngConnectionSurvivesAMoveToTheClosedEntriesOfItsClientPort(
+            IpFamily tested, boolean memberFirst, int firstNode) throws DatapathException {
         family = tested;
         serve(pool(1));
-        steer(2, 1);
+        steer(firstNode, 1);
         Connection first = connect(net.client(), 80);
+        if (firstNode != 2) {
+            awaitCopied(first);
+        }
         if (memberFirst) {
             first.server().hangUp(first.greeting());
         }
@@ -765,6 +769,27 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
                 narrow.learner().namespace().ip(family == IpFamily.IPV4 ? "-4" : "-6", "route", "flush", "cache");
             }
         }
+    }
+
+    /** After a needless failover, the VIP can be back before the source address. */
+    @Test
+    void nodeSeesItsSynAckAlthoughAPeerHasAClosedCopyOfTheSamePorts() throws DatapathException {
+        serve(pool(1));
+        installWithOneSourcePort(intent(1, listeners(POOL), List.of(pool(1))));
+        var sources = new TreeSet<>(List.of(FlatFixture.gateway(family, 1), FlatFixture.gateway(family, 2)));
+        net.node(2)
+                .install(FlatFixture.withSegment(
+                        intent(2, listeners(POOL), List.of(pool(1))), segment -> segment.withGateways(sources)));
+        Connection first = connect(net.client(), 80);
+        awaitCopied(first);
+        net.client().reset(first.greeting());
+        awaitClosed(first.port());
+        net.node(1).stopController();
+        net.node(2).stopController();
+        net.node(1).ovs().appctl("dpctl/flush-conntrack");
+        steer(1, 2);
+
+        assertEquals(FlatHost.OK, connect(net.client(), 80, first.port()).echo(100));
     }
 
     @Test
