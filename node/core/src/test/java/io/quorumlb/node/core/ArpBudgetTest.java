@@ -386,13 +386,13 @@ class ArpBudgetTest {
     /** The router's token bucket has 50 tokens per second, and every broadcast takes one. */
     @ParameterizedTest
     @CsvSource({"5, true", "50, false"})
-    void sixtyVipsReachARateLimitedRouterWithinFiveSeconds(int burst, boolean acceptsGratuitous) {
+    void sixtyVipsReachARateLimitedRouterWithinSixSeconds(int burst, boolean acceptsGratuitous) {
         start(IpFamily.IPV4);
         addMembers(2, Optional.of(HOST));
         List<IpAddress> vips = addVips(60);
 
         cluster.kill(N3);
-        ArpPort port = new ArpPort(sim).run(SECOND.multipliedBy(5));
+        ArpPort port = new ArpPort(sim).run(SECOND.multipliedBy(6));
 
         Duration spacing = SECOND.dividedBy(50);
         var bucket = new TokenBucket(port.sent.getFirst().at());

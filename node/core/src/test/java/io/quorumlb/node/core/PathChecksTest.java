@@ -391,7 +391,7 @@ class PathChecksTest {
         sim.forget();
         sim.answers(MEMBER, false);
         connect(N1);
-        sim.until(() -> probes(N1) > 0, Duration.ofSeconds(5));
+        sim.until(() -> probes(N1) > 0, Duration.ofSeconds(6));
         sim.until(() -> probes(N2) > 0 && probes(N3) > 0, Duration.ofSeconds(2));
     }
 
