@@ -6,8 +6,9 @@ import java.util.Arrays;
  * The behaviours that depend on the cluster's feature level, each with the level that enables it. Code asks for a
  * feature by name and never compares a level with a number.
  *
- * <p>The state machine replays old Raft logs by these levels, so a released constant keeps its level. A new one takes
- * the level after that of the previous release. A field that is only accepted or rejected as a whole needs just its
+ * <p>The state machine replays old Raft logs by these levels, so a released constant keeps its level. Nothing else may ask
+ * for it, because no node acts below the previous release's level. A new constant takes the level after that one.
+ * A field that is only accepted or rejected as a whole needs just its
  * {@code since} mark in the {@code .proto} file, but every marked level has at least one constant here.
  */
 public enum Feature {
@@ -17,8 +18,6 @@ public enum Feature {
     REVISION_HISTORY(1),
     /** The nodes and their voting status are committed. */
     COMMITTED_MEMBERSHIP(1),
-    /** A command may carry the time of its proposal. */
-    PROPOSAL_TIMESTAMPS(1),
     /** Far-future timestamps are rejected, and results of requests are evicted while the clock is stalled. */
     CLOCK_BOUNDS(1),
     /** Retired members leave a table's base when a member is added, or when there are too many. */
@@ -44,37 +43,19 @@ public enum Feature {
     VIP_OWNERSHIP(2),
     /** A VIP or source address may not be the address of a node. */
     NODE_ADDRESS_CHECKS(2),
-    /** The MAC addresses of the nodes' links are committed. */
-    NODE_LINKS(2),
-    /** A segment may have a router. */
-    SEGMENT_ROUTERS(2),
     /** A segment can gain or lose an address family. */
     SEGMENT_FAMILY_CHANGES(2),
     /** A pool may forward by source NAT. */
     SOURCE_NAT(2),
-    /** The nodes share one connection table. */
-    CONNECTION_TABLE(2),
-    /** A generation names the members outside its table that keep their connections. */
-    CONNECTION_RETENTION(2),
-    /** The packet mark may be the slot function. */
-    PACKET_MARK(2),
     /** A proposed generation survives writes that were committed since it was planned. */
     CONCURRENT_WRITES(2),
     /** The listener-member pairs and the members of linked pools are limited. */
     SIZE_LIMITS(2),
     /** A cluster may have more than 16 nodes. */
     LARGE_CLUSTERS(2),
-    /** Each admission of a node has its own enrollment, and with it its own Ratis peer ID. */
-    ENROLLMENTS(2),
-    /** A batch may have timer commands. */
-    BATCHED_TIMERS(2),
-    /** The entry of a write carries its response and the changes for its audit record. */
-    WRITE_DETAILS(2),
 
     // Release 1.0.0.
 
-    /** One Raft log entry may have several commands. */
-    GROUPED_ENTRIES(3),
     /** The request cache, the audit log and the revision history are shared fairly between callers. */
     FAIR_SHARES(3),
     /** A tenant's write is also checked for its effects on timers, reachable members and shared capacities. */
@@ -92,19 +73,13 @@ public enum Feature {
     FORMER_LEASES(4),
     /** A node may be a member of a direct pool. */
     DIRECT_NODE_MEMBERS(4),
-    /** Least connections may give a member no slots. */
-    SKIPPED_MEMBERS(4),
     /** A run keeps the members that an empty pool needs, and starts no panic mode. */
     RUN_OUTAGE_GUARD(4),
     /** A listener that begins to remember its UDP flows learns the existing ones in a handover. */
     AFFINITY_HANDOVER(4),
-    /** A listener may limit the connection rate of each client. */
-    CLIENT_RATE_LIMIT(4),
 
     // Release 1.2.0.
 
-    /** A voter reports the ports of other voters that it cannot reach. */
-    PORT_CHECKS(5),
     /** A leaving node reports that it has drained, and a replacement ends the maintenance that it has started. */
     CONFIRMED_DEPARTURES(5),
     /** A member of a direct pool may become a node. */
@@ -113,21 +88,14 @@ public enum Feature {
     FAIL_OPEN_HANDOVER(5),
     /** A pool's handover ends when its last listener leaves it without a handover. */
     ABANDONED_HANDOVERS(5),
-    /** A deleted member of a {@code nat} pool keeps its connections when another pool reaches its server. */
-    SHARED_SERVERS(5),
 
     /** A pool records the parts of its service, which may have a port pool for each TCP port. */
     SERVICE_RECORDS(5),
     /** An outgoing member can be drained and held. */
     OUTGOING_MEMBER_CONTROL(5),
 
-    /** An owned VIP may have preferred nodes. */
-    PREFERRED_NODES(5),
-
     // Release 1.3.0.
 
-    /** A pool may turn its path checks off, and set the time after which a silent host is unreachable. */
-    PATH_CHECKS(6),
     /** Port pools use only spare slots, and cause no webhook events. A check leaves the port of a deleted listener. */
     INTERNAL_PORT_POOLS(6),
     /** The end of a monitor's trial keeps the revision of its pool. */

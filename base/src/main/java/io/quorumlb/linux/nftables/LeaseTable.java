@@ -6,8 +6,7 @@ import io.quorumlb.net.LeaseUpdate;
 import java.util.List;
 
 /**
- * The transactions on the nftables table of the {@linkplain LeaseUpdate lease gate}. The chain is declared as in
- * release 1.1.0, so that its rules forward until the first grants after an upgrade.
+ * The transactions on the nftables table of the {@linkplain LeaseUpdate lease gate}.
  */
 public final class LeaseTable {
     private static final NftTable TABLE = new NftTable(LeaseUpdate.TABLE);

@@ -2,7 +2,6 @@ package io.quorumlb.consensus.log;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.pool.GenerationCause;
-import io.quorumlb.feature.Feature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,20 +64,14 @@ public final class ProposalQueue<T> {
      * Proposes a command. A full lane gives {@link ProposeOutcome.NotLeader}, because nothing was written.
      *
      * @param bytes the command's size in the log
-     * @param featureLevel the committed level; without {@link Feature#GROUPED_ENTRIES} the command gets its own entry at
-     *     once
      */
-    public CompletableFuture<ProposeOutcome> propose(Command command, T payload, int bytes, int featureLevel) {
+    public CompletableFuture<ProposeOutcome> propose(Command command, T payload, int bytes) {
         Lane lane = isWrite(command) ? writes : decisions;
         var proposal = new Proposal<>(payload, bytes, new CompletableFuture<>());
         if (!lane.admit(proposal)) {
             return CompletableFuture.completedFuture(NOT_WRITTEN);
         }
-        if (!Feature.GROUPED_ENTRIES.isEnabledAt(featureLevel)) {
-            lane.append(List.of(proposal));
-        } else {
-            lane.enqueue(proposal);
-        }
+        lane.enqueue(proposal);
         return proposal.outcome();
     }
 

@@ -7,7 +7,6 @@ import io.quorumlb.consensus.model.LabelSelector;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import java.util.ArrayDeque;
@@ -65,7 +64,7 @@ public final class ForwardingInference {
             ClusterState cluster,
             Optional<LabelSelector> pruned,
             Predicate<String> isShared) {
-        if (open.isEmpty() || !cluster.supports(Feature.SOURCE_NAT)) {
+        if (open.isEmpty()) {
             return new Result(desired, List.of());
         }
         var inference = new ForwardingInference(

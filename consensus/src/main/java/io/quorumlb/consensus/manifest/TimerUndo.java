@@ -14,7 +14,6 @@ import io.quorumlb.consensus.revision.MemberTimers;
 import io.quorumlb.consensus.revision.MemberTimers.DrainDeadline;
 import io.quorumlb.consensus.revision.MemberTimers.Hold;
 import io.quorumlb.consensus.revision.Revision;
-import io.quorumlb.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,13 +48,12 @@ final class TimerUndo {
         SortedSet<Integer> members =
                 new TreeSet<>(revision.reverseDelta().timers().old().keySet());
         members.addAll(revision.reverseDelta().timers().created());
-        boolean batched = state.supports(Feature.BATCHED_TIMERS);
-        if (revision.cause() != Revision.Cause.WRITE || (!batched && members.size() != 1)) {
+        if (revision.cause() != Revision.Cause.WRITE) {
             return Optional.empty();
         }
         if (members.size() == 1) {
             Optional<UndoPlan> single = present(members.first()).flatMap(member -> plan(member, edits));
-            if (single.isPresent() || !batched) {
+            if (single.isPresent()) {
                 return single;
             }
         }

@@ -8,7 +8,10 @@ import io.quorumlb.feature.Feature;
  * Feature} lists what each level enables.
  */
 public final class FeatureLevel {
-    /** The level of the previous release, the oldest one that may run beside this version. */
+    /**
+     * The level of the previous release, the oldest one that may run beside this version. It is also the floor: only replay
+     * and restore know the lower levels.
+     */
     public static final int PREVIOUS_RELEASE = 6;
 
     /** The cause and the next step, for a cluster in which an older release runs beside this version. */

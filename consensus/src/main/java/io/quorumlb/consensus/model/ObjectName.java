@@ -6,7 +6,7 @@ import java.util.function.IntPredicate;
 
 /**
  * Validates names: 1 to 63 of {@code A-Z a-z 0-9 . _ -}, a letter or digit first. Node names use the narrow format
- * {@code a-z 0-9 -}, which applied to all names at feature level 0.
+ * {@code a-z 0-9 -}.
  */
 public final class ObjectName {
     /** The maximum number of characters. */
@@ -49,8 +49,7 @@ public final class ObjectName {
         return name;
     }
 
-    /** Returns true if the name is valid at feature level 0. */
-    public static boolean isNarrow(String name) {
+    private static boolean isNarrow(String name) {
         return isValid(name, c -> c == '-' || isNarrowLetterOrDigit(c));
     }
 

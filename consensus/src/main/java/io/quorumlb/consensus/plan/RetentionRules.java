@@ -9,7 +9,6 @@ import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.revision.MemberClaim;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.net.Protocol;
 import java.util.ArrayList;
@@ -51,7 +50,7 @@ public final class RetentionRules {
     static Decision decide(ClusterState state, Pool pool, PoolView view, List<TableMember> next) {
         var rules = new RetentionRules(state, pool, view);
         // The state machine releases all members of a single-primary pool but the primary.
-        if (state.supports(Feature.CONNECTION_RETENTION) && !pool.singlePrimary()) {
+        if (!pool.singlePrimary()) {
             state.generation(pool.id()).ifPresent(current -> rules.decide(current, next));
         }
         return new Decision(
@@ -69,7 +68,7 @@ public final class RetentionRules {
                 .map(Member::id)
                 .filter(id -> !current.retention().kept().contains(id))
                 .toList();
-        return state.supports(Feature.CONNECTION_RETENTION) ? Retention.of(enabled, List.of()) : Retention.NONE;
+        return Retention.of(enabled, List.of());
     }
 
     private void decide(PoolGeneration current, List<TableMember> next) {
@@ -141,8 +140,7 @@ public final class RetentionRules {
 
     /** A listener that fails open gives connections to members that had none to keep, and these must outlast it. */
     private boolean drainsAfterFailOpen(PoolGeneration current, Member member) {
-        return state.supports(Feature.FAIL_OPEN_HANDOVER)
-                && FailOpenPools.failsOpen(state, pool.id())
+        return FailOpenPools.failsOpen(state, pool.id())
                 && ConnectionRetention.drainsOnFailure(state, pool)
                 && current.member(member.id()).isPresent()
                 && !current.settings().isDrained(member.id())

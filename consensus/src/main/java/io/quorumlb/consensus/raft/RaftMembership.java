@@ -5,7 +5,6 @@ import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
-import io.quorumlb.feature.Feature;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -121,8 +120,8 @@ final class RaftMembership {
         committed = new Committed(nodes, now, droppedAt, System.nanoTime());
     }
 
-    /** Returns the status of a peer ID at the applied feature level. May be called from any thread. */
-    PeerStatus status(RaftServer.Division division, String peer, int featureLevel) {
+    /** Returns the status of a peer ID. May be called from any thread. */
+    PeerStatus status(RaftServer.Division division, String peer) {
         Committed known = committed;
         if (known.peers().contains(peer)) {
             return PeerStatus.MEMBER;
@@ -134,9 +133,7 @@ final class RaftMembership {
                 || ids(configuration.getAllPeers(RaftPeerRole.LISTENER)).contains(peer)) {
             return PeerStatus.PARTICIPANT;
         }
-        return known.droppedAt().containsKey(peer) && Feature.ENROLLMENTS.isEnabledAt(featureLevel)
-                ? PeerStatus.REMOVED
-                : PeerStatus.UNKNOWN;
+        return known.droppedAt().containsKey(peer) ? PeerStatus.REMOVED : PeerStatus.UNKNOWN;
     }
 
     /** Returns the result of the last comparison. */

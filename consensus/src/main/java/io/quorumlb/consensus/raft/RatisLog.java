@@ -15,7 +15,6 @@ import io.quorumlb.consensus.model.RejectedPeer;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.GroupCodec;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -351,13 +350,9 @@ public final class RatisLog implements ReplicatedLog {
 
     private CompletableFuture<ProposeOutcome> enqueue(Command command) {
         long start = System.nanoTime();
-        int level = stateMachine.featureLevel();
         // The planner has no clock, so the leader sets the time that all nodes record.
-        LogEntry wire = EntryCodec.toWire(
-                Feature.PROPOSAL_TIMESTAMPS.isEnabledAt(level)
-                        ? command.proposedAt(System.currentTimeMillis())
-                        : command);
-        return queue.propose(command, wire, wire.getSerializedSize(), level).thenApply(outcome -> {
+        LogEntry wire = EntryCodec.toWire(command.proposedAt(System.currentTimeMillis()));
+        return queue.propose(command, wire, wire.getSerializedSize()).thenApply(outcome -> {
             if (outcome instanceof ProposeOutcome.Committed) {
                 commits.increment();
                 commitNanos.add(System.nanoTime() - start);

@@ -132,9 +132,7 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     PeerStatus peerStatus(String peer) {
-        return division()
-                .map(started -> membership.status(started, peer, featureLevel()))
-                .orElse(PeerStatus.UNKNOWN);
+        return division().map(started -> membership.status(started, peer)).orElse(PeerStatus.UNKNOWN);
     }
 
     Optional<RaftServer.Division> division() {

@@ -23,7 +23,7 @@ public record WebhookPatch(
         Optional<Integer> attemptsMax,
         Optional<Boolean> paused)
         implements WebhookPatchBuilder.With {
-    /** The kinds of events of feature level 2. Together they stand for all events, also those of later kinds. */
+    /** Together these kinds stand for all events, also those of other kinds. */
     static final List<String> ALL = List.of("member", "node", "service");
 
     private static final List<String> KINDS = Stream.of(WebhookEventType.values())
@@ -61,11 +61,6 @@ public record WebhookPatch(
         events.forEach(WebhookPatch::requireEvent);
         timeout.ifPresent(time -> requireRange("timeout_millis", time.toMillis(), 1_000, 60_000));
         attemptsMax.ifPresent(count -> requireRange("max_attempts", Integer.toUnsignedLong(count), 0, 10_000));
-    }
-
-    /** Returns the feature that added a kind or type of event; empty if webhooks have always had it. */
-    public static Optional<Feature> requiredFeature(String event) {
-        return ALL.contains(event.split("\\.", 2)[0]) ? Optional.empty() : Optional.of(Feature.VIP_EVENTS);
     }
 
     private static void requireEvent(String event) {

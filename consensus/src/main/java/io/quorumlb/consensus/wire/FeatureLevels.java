@@ -1,14 +1,11 @@
 package io.quorumlb.consensus.wire;
 
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.Message;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
-import io.quorumlb.consensus.model.ObjectName;
 import io.quorumlb.consensus.webhook.Webhook;
-import io.quorumlb.consensus.webhook.WebhookPatch;
 import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.LevelProto;
 import io.quorumlb.proto.v1.Pool;
@@ -45,10 +42,7 @@ public final class FeatureLevels {
     public static int required(Message message) {
         return message.getAllFields().entrySet().stream()
                 .mapToInt(field -> Math.max(
-                        field.getKey().getOptions().getExtension(LevelProto.since),
-                        field.getValue() instanceof String text
-                                ? requiredByText(field.getKey(), text)
-                                : requiredByValue(field.getValue())))
+                        field.getKey().getOptions().getExtension(LevelProto.since), requiredByValue(field.getValue())))
                 .max()
                 .orElse(0);
     }
@@ -62,11 +56,6 @@ public final class FeatureLevels {
                 .orElse(0);
     }
 
-    private static int requiredByText(FieldDescriptor field, String text) {
-        int wideSince = field.getOptions().getExtension(LevelProto.wideSince);
-        return wideSince == 0 || ObjectName.isNarrow(text) ? 0 : wideSince;
-    }
-
     private static int requiredByValue(Object value) {
         return switch (value) {
             case UpdatePool update ->
@@ -76,16 +65,9 @@ public final class FeatureLevels {
             case Pool pool
             when pool.getHostTimeoutMillis() == OMITTED_HOST_TIMEOUT_MILLIS ->
                 Math.max(required(pool), Feature.EXPLICIT_HOST_TIMEOUT.level());
-            case WebhookSettings settings ->
-                Math.max(
-                        settings.hasMaxAttempts() && settings.getMaxAttempts() == Webhook.UNLIMITED
-                                ? Math.max(required(settings), Feature.UNLIMITED_WEBHOOK_ATTEMPTS.level())
-                                : required(settings),
-                        settings.getEventsList().stream()
-                                .flatMap(event -> WebhookPatch.requiredFeature(event).stream())
-                                .mapToInt(Feature::level)
-                                .max()
-                                .orElse(0));
+            case WebhookSettings settings
+            when settings.hasMaxAttempts() && settings.getMaxAttempts() == Webhook.UNLIMITED ->
+                Math.max(required(settings), Feature.UNLIMITED_WEBHOOK_ATTEMPTS.level());
             case Message part -> required(part);
             case EnumValueDescriptor enumValue -> enumValue.getOptions().getExtension(LevelProto.valueSince);
             case List<?> parts ->

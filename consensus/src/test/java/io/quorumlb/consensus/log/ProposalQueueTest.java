@@ -8,7 +8,6 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.RequestId;
-import io.quorumlb.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ProposalQueueTest {
-    private static final int LEVEL = Feature.GROUPED_ENTRIES.level();
     private static final ProposeOutcome NOT_WRITTEN = new ProposeOutcome.NotLeader(Optional.empty());
     private static final Command DECISION = new Command.AdvanceClock(1);
     private static final Command WRITE = new Command.Requested(
@@ -37,7 +35,7 @@ class ProposalQueueTest {
 
     private List<CompletableFuture<ProposeOutcome>> write(int first, int last) {
         return IntStream.rangeClosed(first, last)
-                .mapToObj(number -> queue.propose(WRITE, number, 10, LEVEL))
+                .mapToObj(number -> queue.propose(WRITE, number, 10))
                 .toList();
     }
 
@@ -75,19 +73,11 @@ class ProposalQueueTest {
     }
 
     @Test
-    void nothingIsGroupedOrDelayedBelowTheFeatureLevel() {
-        for (int number = 1; number <= 3; number++) {
-            var _ = queue.propose(WRITE, number, 10, LEVEL - 1);
-        }
-        assertEquals(List.of(List.of(1), List.of(2), List.of(3)), entries);
-    }
-
-    @Test
     void decisionsPassQueuedWritesEvenIfTheirLaneIsFull() {
         write(1, ProposalQueue.PENDING_MAX);
         assertEquals(NOT_WRITTEN, write(0, 0).getFirst().join());
         assertEquals(1, queue.rejected());
-        var _ = queue.propose(DECISION, -1, 10, LEVEL);
+        var _ = queue.propose(DECISION, -1, 10);
         assertEquals(List.of(List.of(1), List.of(-1)), entries);
         assertEquals(ProposalQueue.PENDING_MAX, queue.pendingWrites());
     }
@@ -105,7 +95,7 @@ class ProposalQueueTest {
     @Test
     void largeWriteKeepsItsPlaceAndGetsItsOwnEntry() {
         write(1, 3);
-        var _ = queue.propose(WRITE, 4, ProposalQueue.GROUP_BYTES_MAX + 1, LEVEL);
+        var _ = queue.propose(WRITE, 4, ProposalQueue.GROUP_BYTES_MAX + 1);
         write(5, 6);
         IntStream.range(0, 3).forEach(this::commit);
         assertEquals(List.of(List.of(1), List.of(2, 3), List.of(4), List.of(5, 6)), entries);
@@ -113,7 +103,7 @@ class ProposalQueueTest {
 
     @Test
     void pendingBytesAreLimited() {
-        var _ = queue.propose(WRITE, 1, (int) ProposalQueue.PENDING_BYTES_MAX, LEVEL);
+        var _ = queue.propose(WRITE, 1, (int) ProposalQueue.PENDING_BYTES_MAX);
         assertEquals(NOT_WRITTEN, write(2, 2).getFirst().join());
         commit(0);
         write(3, 3);

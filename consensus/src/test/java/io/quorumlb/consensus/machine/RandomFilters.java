@@ -2,12 +2,12 @@ package io.quorumlb.consensus.machine;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Labels;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.ObjectKind;
 import io.quorumlb.consensus.model.ObjectMeta;
 import io.quorumlb.consensus.model.PrefixList;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.PrefixSet;
 import io.quorumlb.net.Protocol;
@@ -49,7 +49,7 @@ final class RandomFilters {
     private static List<NodeId> preferredNodes(ClusterState state, IpAddress vip) {
         return state.model()
                 .segmentOf(vip)
-                .filter(_ -> state.supports(Feature.PREFERRED_NODES))
+                .filter(_ -> !FeatureLevel.isTooOld(state.featureLevel()))
                 .map(segment -> List.copyOf(segment.preferredOwners().reversed()))
                 .orElse(List.of());
     }

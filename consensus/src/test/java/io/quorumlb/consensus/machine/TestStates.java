@@ -9,6 +9,8 @@ import io.quorumlb.feature.Feature;
  * at once, so use it only for the start of a Raft log.
  */
 public final class TestStates {
+    public static final long TAG = 0x7654_3210_fedc_ba98L;
+
     private TestStates() {}
 
     /** Returns an empty state at the highest feature level. */
@@ -26,8 +28,11 @@ public final class TestStates {
         return state.withFeatureLevel(feature.level() - 1);
     }
 
-    /** Returns an empty state at a feature level. */
+    /** Returns an empty state at a feature level. From the floor on, it has a connection tag. */
     public static ClusterState atLevel(int level) {
-        return ClusterState.empty().withFeatureLevel(level);
+        ClusterState state = ClusterState.empty().withFeatureLevel(level);
+        return FeatureLevel.isTooOld(level)
+                ? state
+                : state.withHandovers(state.handovers().withTag(TAG));
     }
 }

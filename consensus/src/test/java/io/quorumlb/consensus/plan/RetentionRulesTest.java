@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
-import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ConnectionRetention;
 import io.quorumlb.consensus.model.AdminState;
@@ -20,7 +19,6 @@ import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.Retention;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.SnapshotCodec;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.SlotTable;
 import io.quorumlb.net.EmptyPolicy;
@@ -311,15 +309,6 @@ class RetentionRulesTest {
         assertEquals(List.of(1, 2), lost());
         assertTrue(web.state.deletedMembers(WEB).isEmpty());
         assertInstanceOf(Plan.Keep.class, web.plan());
-    }
-
-    @Test
-    void nothingIsReleasedBelowTheFeatureLevel() {
-        PoolFixture old = PoolFixture.up(4, TestStates.before(Feature.CONNECTION_RETENTION));
-        old.drain(1);
-        old.commit();
-        old.unreachable.add(1);
-        assertInstanceOf(Plan.Keep.class, old.plan());
     }
 
     @Test

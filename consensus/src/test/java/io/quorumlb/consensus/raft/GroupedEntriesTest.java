@@ -9,7 +9,7 @@ import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.feature.Feature;
+import io.quorumlb.consensus.model.FeatureLevel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +86,7 @@ class GroupedEntriesTest {
     @Test
     void eachWriteKeepsItsIndexAndOutcomeAcrossSnapshotsAndRestarts(@TempDir Path directory) throws Exception {
         try (TestCluster cluster = new TestCluster(directory, TUNING).open()) {
-            cluster.commit(new Command.SetFeatureLevel(Feature.GROUPED_ENTRIES.level()));
+            cluster.commit(new Command.SetFeatureLevel(FeatureLevel.known()));
             TestNode absent = cluster.followers().getFirst();
             absent.close();
             TestNode leader = cluster.leader();
@@ -131,7 +131,7 @@ class GroupedEntriesTest {
     @Test
     void writesAreAppliedOnceAndInOrderWhenTheLeaderIsLost(@TempDir Path directory) throws Exception {
         try (TestCluster cluster = new TestCluster(directory, TUNING).open()) {
-            cluster.commit(new Command.SetFeatureLevel(Feature.GROUPED_ENTRIES.level()));
+            cluster.commit(new Command.SetFeatureLevel(FeatureLevel.known()));
             TestNode leader = cluster.leader();
             List<Command> writes = creates(1, WRITES);
             var first = new ArrayList<>(propose(leader, writes.subList(0, WRITES / 2)));

@@ -12,7 +12,6 @@ import io.quorumlb.consensus.model.Enrollment;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.model.VotingRole;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,7 +74,7 @@ final class MembershipCluster implements AutoCloseable {
     /** Commits a node as {@code node add} or {@code node replace} does, then its data directory. Does not start it. */
     TestNode admit(NodeId id, int host, VotingRole role) throws Exception {
         admissions++;
-        Enrollment enrollment = Feature.ENROLLMENTS.isEnabledAt(level) ? Enrollment.of(admissions) : Enrollment.NONE;
+        Enrollment enrollment = level > 1 ? Enrollment.of(admissions) : Enrollment.NONE;
         var awaited = new ClusterNode(id, address(host), role, "", enrollment);
         commit(new Command.SetNode(committed(id), awaited));
         ClusterNode seen = awaited.withDisk(enrollment.stamp("joiner " + admissions));

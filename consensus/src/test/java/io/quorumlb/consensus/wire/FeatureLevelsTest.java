@@ -33,7 +33,6 @@ class FeatureLevelsTest {
               field { name: 'new' number: 2 type: TYPE_UINT32 label: LABEL_OPTIONAL options { [quorumlb.v1.since]: 2 } }
               field { name: 'parts' number: 3 type: TYPE_MESSAGE type_name: '.later.Entry' label: LABEL_REPEATED }
               field { name: 'word' number: 4 type: TYPE_ENUM type_name: '.later.Word' label: LABEL_OPTIONAL }
-              field { name: 'name' number: 6 type: TYPE_STRING label: LABEL_OPTIONAL options { [quorumlb.v1.wide_since]: 1 } }
               field { name: 'words' number: 5 type: TYPE_ENUM type_name: '.later.Word' label: LABEL_REPEATED }
             }
             enum_type {
@@ -59,9 +58,6 @@ class FeatureLevelsTest {
             0 | new: 0
             2 | old: 'web' new: 1
             2 | parts { } parts { parts { new: 7 } }
-            0 | name: 'web-01' old: 'Web_01.example.com'
-            1 | parts { name: 'web-01.example.com' }
-            1 | name: 'Web'
             0 | word: OLD words: [OLD, NONE]
             3 | word: NEW new: 1
             3 | parts { words: [OLD, NEW] }

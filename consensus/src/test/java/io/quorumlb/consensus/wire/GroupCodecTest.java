@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.CommandGroup;
 import io.quorumlb.proto.v1.LogEntry;
 import io.quorumlb.proto.v1.Origin;
@@ -29,9 +28,8 @@ class GroupCodecTest {
     }
 
     @Test
-    void groupKeepsItsOrderAndNeedsItsFeatureLevel() {
+    void groupKeepsItsOrder() {
         assertEquals(List.of(FIRST, SECOND), parse(GROUP));
-        assertEquals(Feature.GROUPED_ENTRIES.level(), FeatureLevels.required(GROUP));
     }
 
     @Test

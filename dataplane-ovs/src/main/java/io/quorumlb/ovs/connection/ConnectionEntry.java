@@ -7,7 +7,7 @@ import io.quorumlb.net.Protocol;
  * An entry of the connection table: a conntrack entry from a client to a VIP, without translation.
  *
  * <p>The mark holds the member ID and the flags. The label holds the listener ID (bits 0-15), the pool ID (16-31) and a
- * detail (32-63): the epoch of the handover. Copies also carry the upper half, which only release 0.3 set.
+ * detail (32-63): the epoch of the handover. Copies also carry the upper half, which is unused.
  *
  * @param mark the conntrack mark
  * @param labelHigh bits 64-127 of the conntrack label

@@ -94,7 +94,7 @@ public record Fingerprint(
             case DP_HASH -> datapathError;
             case PACKET_MARK ->
                 mark.isEmpty() && markError.isEmpty()
-                        ? "it needs feature level 2 and the kernel datapath; set dataplane.datapathType to 'system' on that node, or choose another function with 'lbctl cluster slot-function'"
+                        ? "it needs the kernel datapath; set dataplane.datapathType to 'system' on that node, or choose another function with 'lbctl cluster slot-function'"
                         : markError;
         };
     }

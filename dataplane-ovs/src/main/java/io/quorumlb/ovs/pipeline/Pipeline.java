@@ -54,8 +54,7 @@ import java.util.stream.Stream;
  * Builds the flows for a {@link SwitchIntent}. Listeners, slots and egress are the same in all forwarding modes; {@link
  * ForwardingFlows} adds the rest.
  *
- * <p>Ingress, listener, slot, NAT and egress tables are in every switch. The other features add theirs on demand, so
- * that a switch programmed by an older version keeps its flows unchanged.
+ * <p>Ingress, listener, slot, NAT and egress tables are in every switch. The other features add theirs on demand.
  *
  * <p>Registers: {@code reg0} pool or slot set, {@code reg1} slot, {@code reg2} member, {@code reg3} listener.
  */

@@ -309,9 +309,7 @@ public final class ReadBack {
     private static int owner(List<Instruction> instructions) {
         boolean forwards = !instructions.isEmpty()
                 && instructions.getLast() instanceof Instruction.GotoTable(int next)
-                && (next == PipelineTable.MEMBER.id()
-                        || next == PipelineTable.HANDOVER.id()
-                        || next == PipelineTable.ROUTE.id());
+                && (next == PipelineTable.MEMBER.id() || next == PipelineTable.ROUTE.id());
         return forwards ? (int) written(instructions, Field.REG2).orElse(SlotTable.NO_OWNER) : SlotTable.NO_OWNER;
     }
 

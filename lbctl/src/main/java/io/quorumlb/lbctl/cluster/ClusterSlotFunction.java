@@ -11,8 +11,8 @@ import picocli.CommandLine.Parameters;
 
 /** Sets the hash function that maps connections to slots. */
 @Command(
-        description = "Set the hash that maps connections to slots. All nodes switch at once. Established"
-                + " connections are kept from feature level 2; below it most of them can break.",
+        description =
+                "Set the hash that maps connections to slots. All nodes switch at once, and keep established connections.",
         footer = "lbctl cluster slot-function dp-hash")
 public final class ClusterSlotFunction implements WriteCommand {
     @Parameters(

@@ -58,10 +58,8 @@ final class Rollout {
             Function<Member, String> group,
             ExternalCommand command) {
         try {
-            if (!cluster.commitIfSupported(claim.addAllIndirectMembers(
-                    indirect.stream().map(MemberPath::toString).sorted().toList()))) {
-                cluster.commit(claim.clearIndirectMembers());
-            }
+            cluster.commit(claim.addAllIndirectMembers(
+                    indirect.stream().map(MemberPath::toString).sorted().toList()));
         } catch (CommandFailure failure) {
             // Only a claim whose result is unknown needs to be ended.
             if (failure.code() != ExitCode.UNKNOWN && !interruption.awaitSignal(Duration.ZERO)) {

@@ -93,19 +93,6 @@ final class RunClient implements ClusterReader {
         }
     }
 
-    /** Commits a step like {@link #commit}; returns false if the cluster's feature level is too low for it. */
-    boolean commitIfSupported(MemberRunStep.Builder step) {
-        try {
-            commit(step);
-            return true;
-        } catch (CommandFailure failure) {
-            if (!hasReason(failure, "FEATURE_LEVEL")) {
-                throw failure;
-            }
-            return false;
-        }
-    }
-
     /** Commits a step without waiting for anything, also after an interrupt. */
     void commitOnce(MemberRunStep.Builder step) {
         var _ = client.write(stub -> stub.stepMemberRun(

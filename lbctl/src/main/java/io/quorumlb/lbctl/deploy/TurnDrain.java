@@ -160,12 +160,7 @@ final class TurnDrain {
             return true;
         }
         interruption.pause(exchanges.remaining());
-        if (!cluster.commitIfSupported(cluster.step(RunAction.RUN_ACTION_MOVE_CLIENTS, turn.paths()))) {
-            report.accept(
-                    "warning: below feature level 4, UDP flows and clients with affinity stay on %s until it fails its check"
-                            .formatted(turn));
-            return !isNeeded();
-        }
+        cluster.commit(cluster.step(RunAction.RUN_ACTION_MOVE_CLIENTS, turn.paths()));
         if (!awaitEach(this::moveObstacle)) {
             return false;
         }

@@ -124,7 +124,7 @@ public final class NodeTable {
         return role == RaftRole.RAFT_ROLE_FOLLOWER ? votingRole(node) : "%s, %s".formatted(votingRole(node), name);
     }
 
-    /** Older nodes do not report a voting role; all of them are voters. */
+    /** The nodes have no voting role until a new cluster has committed them. */
     private static boolean isVoter(NodeStatus node) {
         return node.getVoting() == VotingRole.VOTING_ROLE_VOTER
                 || node.getVoting() == VotingRole.VOTING_ROLE_UNSPECIFIED;

@@ -6,7 +6,6 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.RequestId;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.simulated.log.SimulatedLog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +65,6 @@ final class LeaderLossUnderLoad {
     /** Runs the scenario, and calls the action when other writers must stop. */
     void run(Runnable stopOtherWrites) {
         int start = world.log.chosen().size();
-        boolean groups = world.latest().supports(Feature.GROUPED_ENTRIES);
         writeBurst();
         for (int loss = 0; loss < LOSSES; loss++) {
             world.run(dice.millis(400, 900));
@@ -76,7 +74,7 @@ final class LeaderLossUnderLoad {
         stopOtherWrites.run();
         world.run(SETTLE);
         List<SimulatedLog.Chosen> log = world.log.chosen().stream().skip(start).toList();
-        if (acknowledged.isEmpty() || (groups && log.stream().noneMatch(SimulatedLog.Chosen::grouped))) {
+        if (acknowledged.isEmpty() || log.stream().noneMatch(SimulatedLog.Chosen::grouped)) {
             throw new InvariantViolation(Invariant.WRITES_KEEP_THEIR_ORDER, "no writes were committed in one entry");
         }
         requireAppliedOnce(log);

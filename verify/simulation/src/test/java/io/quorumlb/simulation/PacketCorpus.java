@@ -111,7 +111,7 @@ final class PacketCorpus {
         int slot = -1;
         boolean changesHands = false;
         for (FlowKey key : verdict.path()) {
-            changesHands |= key.table() == PipelineTable.HANDOVER.id() || key.table() == PipelineTable.ENTRY.id();
+            changesHands |= key.table() == PipelineTable.ENTRY.id();
             if (key.table() == SLOTS_TABLE) {
                 set = exact(key, Field.REG0);
                 slot = exact(key, Field.REG1);

@@ -5,7 +5,6 @@ import io.quorumlb.consensus.log.ReplicatedLog;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.simulated.log.LogSettings;
 import io.quorumlb.simulated.log.ReplicaFault;
 import io.quorumlb.simulated.log.SimulatedLog;
@@ -158,11 +157,9 @@ final class SimLog {
             return 0;
         }
         SimulatedLog.Chosen chosen = model.chosen().get((int) index - 1);
-        return Math.max(
-                chosen.grouped() ? Feature.GROUPED_ENTRIES.level() : 0,
-                chosen.command()
-                        .map(command -> FeatureLevels.required(EntryCodec.toWire(command)))
-                        .orElse(0));
+        return chosen.command()
+                .map(command -> FeatureLevels.required(EntryCodec.toWire(command)))
+                .orElse(0);
     }
 
     /** Returns the committed commands in their order. */

@@ -8,7 +8,6 @@ import io.quorumlb.consensus.monitor.HealthMonitor;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.TableMember;
 import java.time.Duration;
 import java.util.Optional;
@@ -82,9 +81,7 @@ final class VerdictChecks {
 
     /** Returns true if the generation takes the connections of an enabled member that is outside the table. */
     private static boolean endsRetention(ClusterState state, Command.CommitGeneration command, int member) {
-        if (command.cause() == GenerationCause.LOAD
-                || !state.supports(Feature.CONNECTION_RETENTION)
-                || state.model().isSinglePrimary(command.poolId())) {
+        if (command.cause() == GenerationCause.LOAD || state.model().isSinglePrimary(command.poolId())) {
             return false;
         }
         return state.generation(command.poolId())

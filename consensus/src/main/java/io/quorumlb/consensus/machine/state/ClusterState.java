@@ -1,6 +1,7 @@
 package io.quorumlb.consensus.machine.state;
 
 import io.quorumlb.consensus.model.FailoverTime;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.Guard;
@@ -420,6 +421,15 @@ public record ClusterState(
     public boolean receives(int poolId, Protocol protocol) {
         return listenersReaching(poolId).stream()
                 .anyMatch(listener -> listener.traffic().transport().orElse(protocol) == protocol);
+    }
+
+    /**
+     * Returns true if the cluster has the previous release's feature level and a connection tag. A new cluster and one from
+     * older data lack them until the leader's first entries, and no node acts on such a state.
+     */
+    public boolean meetsFloor() {
+        return featureLevel() >= FeatureLevel.PREVIOUS_RELEASE
+                && connectionTag().isPresent();
     }
 
     /**

@@ -158,7 +158,6 @@ public enum DropCause {
                             NODE_MEMBER,
                             PROBE_REPLY,
                             SLOTS,
-                            HANDOVER,
                             MEMBER,
                             ASKED_VIP,
                             ANSWERING_VIP,

@@ -45,11 +45,6 @@ public enum PipelineTable {
     /** Finds the member that owns the slot. */
     SLOTS(11, Feature.SLOT),
     /**
-     * Unused. Slot flows that release 0.2 left in the switch may lead here. Its flows stay so that an upgrade changes
-     * no flow.
-     */
-    HANDOVER(12, Feature.SLOT),
-    /**
      * Writes the member's address and port, and counts its requests. See
      * {@code docs/internals/pipeline/nat.md#requests}.
      */

@@ -1,7 +1,6 @@
 package io.quorumlb.ovs.pipeline.slot;
 
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.FINGERPRINT;
-import static io.quorumlb.ovs.pipeline.layout.PipelineTable.HANDOVER;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.MARKER;
 
 import io.quorumlb.ovs.pipeline.layout.Priority;
@@ -9,13 +8,6 @@ import io.quorumlb.ovs.pipeline.layout.Priority;
 /** The priorities of the tables that only this package uses. {@code docs/internals/pipeline/} describes their flows. */
 final class Priorities {
     private Priorities() {}
-
-    /** Table 12. */
-    static final class HandoverPriority {
-        static final Priority PASS = Priority.of(HANDOVER, 10);
-
-        private HandoverPriority() {}
-    }
 
     /** Table 40. */
     static final class FingerprintPriority {

@@ -23,7 +23,6 @@ import io.quorumlb.ovs.pipeline.layout.FlowList;
 import io.quorumlb.ovs.pipeline.layout.PipelineTable;
 import io.quorumlb.ovs.pipeline.limit.ControllerLimit;
 import io.quorumlb.ovs.pipeline.priority.SlotsPriority;
-import io.quorumlb.ovs.pipeline.slot.Priorities.HandoverPriority;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -106,8 +105,6 @@ public final class SlotSets {
     /** Adds the flows that every switch has. */
     public static void addShared(FlowList flows) {
         flows.addTables(Feature.SLOT);
-        // Every released switch has this flow. It stays so that an upgrade of the controller changes no flow.
-        flows.add(HandoverPriority.PASS, Match.of(), Cookie.of(Cookie.Kind.HANDOVER, 0, 0), goTo(PipelineTable.MEMBER));
     }
 
     /** Adds the slot sets of a pool that its listeners can use. */

@@ -38,11 +38,15 @@ final class StepInvariants {
         switch (effect) {
             case NodeEffect.Propose _ -> {
                 // A later event of the same step may have ended the leadership.
-                assert leads(before.log()) || leads(log) : "only a leader that has caught up proposes";
+                assert before.log().leadsCurrentLog() || log.leadsCurrentLog()
+                        : "only a leader that has caught up proposes";
             }
             case NodeEffect.ChangeSwitch _ -> {
                 assert state.datapath().phase() == SwitchPhase.CHANGING : "a change is not followed by its read-back";
-                assert log.caughtUp() || log.frozen(state.steppedAt()) : "the switch is changed from a stale Raft log";
+                assert log.caughtUp()
+                                || (log.frozen(state.steppedAt())
+                                        && log.cluster().meetsFloor())
+                        : "the switch is changed from a stale Raft log";
             }
             case NodeEffect.ReadSwitch _, NodeEffect.ReadPools _ -> {
                 assert !state.settings().isWitness() : "a witness has no switch";
@@ -54,9 +58,5 @@ final class StepInvariants {
                 // The other effects have no precondition in the state.
             }
         }
-    }
-
-    private static boolean leads(LogState log) {
-        return log.leadership() instanceof Leadership.Leading && log.caughtUp();
     }
 }

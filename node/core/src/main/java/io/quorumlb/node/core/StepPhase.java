@@ -18,7 +18,6 @@ import io.quorumlb.node.core.install.PrimaryLease;
 import io.quorumlb.node.core.install.RevisionVerifier;
 import io.quorumlb.node.core.install.TableCompleteness;
 import io.quorumlb.node.core.leader.ClusterPortsChoice;
-import io.quorumlb.node.core.leader.ConnectionTagChoice;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
 import io.quorumlb.node.core.leader.GenerationProposer;
 import io.quorumlb.node.core.leader.LeaderStepDown;
@@ -105,7 +104,6 @@ enum StepPhase {
             new Task("tracking", TrackingEnds::tick),
             new Task("service grants", ServiceGrants::tick),
             new Task("feature level", FeatureLevelUpgrade::tick),
-            new Task("connection tag", ConnectionTagChoice::tick),
             new Task("cluster ports", ClusterPortsChoice::tick),
             new Task("membership", MembershipChanges::tick),
             new Task("slot function choice", SlotFunctionChoice::tick),

@@ -157,7 +157,7 @@ class ClusterViewsTest {
     void aNodeBehindInTheLogHasAnotherGeneration() {
         cluster.log.cutOff.add(ClusterFixture.N3);
         long before = cluster.generation();
-        cluster.log.operator(Command.setMemberWeight("web", "be1", 3));
+        cluster.holdDown("be1");
         cluster.run(Duration.ofSeconds(1));
         assertEquals(
                 "NOT CONVERGED 2/3: n3 is at generation %d of pool web, this node at %d".formatted(before, before + 1),

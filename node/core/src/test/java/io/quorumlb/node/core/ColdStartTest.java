@@ -41,7 +41,6 @@ class ColdStartTest {
         ClusterFixture.configure(cluster.log);
         cluster.log.operator(new Command.CreateListener(
                 "web", TestObjects.listener(0, "dns", ClusterFixture.VIP, Protocol.UDP, 53, ClusterFixture.WEB)));
-        cluster.log.operator(new Command.SetConnectionTag(42));
         cluster.log.elect(ClusterFixture.N1);
     }
 
@@ -71,7 +70,6 @@ class ColdStartTest {
     @Test
     void membersThatPassTheirFirstChecksStartTogetherWithoutAHandover() {
         // A new leader would wait for the first verdicts anyway.
-        cluster.log.operator(new Command.SetConnectionTag(42));
         cluster.log.elect(ClusterFixture.N1);
         cluster.run(LIMIT);
         ClusterFixture.configure(cluster.log);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ConnectAttemptsClusterTest {
     private static final Duration SETTLE = Duration.ofSeconds(2);
 
-    private final SimCluster cluster = SimCluster.tracking();
+    private final SimCluster cluster = SimCluster.converged();
 
     @Test
     void changeIsInstalledWithoutANewGeneration() {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class DeletedWhileServingTest {
     private static final Duration SETTLED = Duration.ofSeconds(4);
 
-    private final SimCluster cluster = SimCluster.tracking();
+    private final SimCluster cluster = SimCluster.converged();
 
     /** Returns the members that the switch sends packets to. */
     private SortedSet<Integer> reached() {

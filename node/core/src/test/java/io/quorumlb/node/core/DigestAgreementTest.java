@@ -181,7 +181,9 @@ class DigestAgreementTest {
     }
 
     private int proposals() {
-        return node.wanted(NodeEffect.Propose.class).size();
+        return (int) node.wanted(NodeEffect.Propose.class).stream()
+                .filter(proposal -> proposal.command() instanceof Command.CommitGeneration)
+                .count();
     }
 
     @Test
@@ -256,7 +258,8 @@ class DigestAgreementTest {
         assertEquals(0, proposals(), "it plans nothing, whatever is due");
         assertEquals("", node.report().wantsOut(), "nobody leaves");
         others(TABLE, OTHER);
-        run(Duration.ofSeconds(1));
+        // The others never confirm that they track the slots.
+        run(Duration.ofSeconds(3));
         assertEquals(1, proposals(), "as soon as no majority is against it, it plans");
     }
 

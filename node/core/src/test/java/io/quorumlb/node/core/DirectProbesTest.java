@@ -252,7 +252,6 @@ class DirectProbesTest {
     }
 
     private void serveTcpAndUdp(Forwarding mode) {
-        cluster.log.operator(new Command.SetConnectionTag(42));
         cluster.log.operator(new Command.SetSlotFunction(SlotFunction.DP_HASH));
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(mode)));
         String tunnel = cluster.log

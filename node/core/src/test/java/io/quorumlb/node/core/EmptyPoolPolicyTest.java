@@ -106,7 +106,7 @@ class EmptyPoolPolicyTest {
             for (Instruction instruction : flow.instructions()) {
                 if (ofSet && instruction instanceof Instruction.ApplyActions(var actions)) {
                     actions.forEach(action -> {
-                        if (action instanceof Action.SetField set2) {
+                        if (action instanceof Action.SetField set2 && set2.field() == Field.REG2 && set2.value() != 0) {
                             owners.add(set2.value());
                         }
                     });

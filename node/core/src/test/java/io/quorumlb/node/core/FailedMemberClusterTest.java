@@ -32,7 +32,7 @@ class FailedMemberClusterTest {
     /** Longer than the release of an unreachable host's connections takes. */
     private static final Duration LONG = Duration.ofSeconds(7);
 
-    private final SimCluster cluster = SimCluster.tracking();
+    private final SimCluster cluster = SimCluster.converged();
 
     @BeforeEach
     void configure() {

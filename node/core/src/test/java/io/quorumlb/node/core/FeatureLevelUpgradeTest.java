@@ -8,9 +8,11 @@ import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
+import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.NodeEffect;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class FeatureLevelUpgradeTest {
@@ -63,23 +65,39 @@ class FeatureLevelUpgradeTest {
     }
 
     @Test
-    void oldNodeHoldsTheLevelAlsoWhenItIsSilent() {
+    void silentNodeHoldsTheLevelAtTheFloor() {
         ClusterFixture.configure(cluster.log);
-        restart(0);
-        cluster.log.elect(ClusterFixture.N1);
-        cluster.run(SOON);
-        assertEquals(
-                "node n3 supports only level 0; " + FeatureLevel.UNSUPPORTED_UPGRADE,
-                FeatureLevelUpgrade.heldBy(cluster.node(ClusterFixture.N1).state(), cluster.now()));
         cluster.node(ClusterFixture.N3).frozen = true;
-        cluster.run(MINUTE);
-        assertTrue(heldBy(1).startsWith("node n3 unreachable for "), () -> heldBy(1));
-        assertEquals(List.of(), raises());
+        cluster.log.elect(ClusterFixture.N1);
 
+        cluster.run(MINUTE);
+
+        assertEquals(FeatureLevel.PREVIOUS_RELEASE, committed());
+        assertEquals(OptionalLong.of(TestStates.TAG), cluster.log.state().connectionTag());
+        assertEquals(
+                InstallState.CONVERGED, cluster.node(ClusterFixture.N2).web().state());
+        assertTrue(heldBy(FeatureLevel.known()).startsWith("node n3 "), () -> heldBy(FeatureLevel.known()));
+        assertFalse(cluster.node(ClusterFixture.N1)
+                .wanted(NodeEffect.class)
+                .toString()
+                .contains(Long.toString(TestStates.TAG)));
+    }
+
+    @Test
+    void nodesPlanNothingAndLeaveTheirSwitchesAloneWhileAPeerIsTooOldForTheFloor() {
+        ClusterFixture.configure(cluster.log);
+        restart(FeatureLevel.PREVIOUS_RELEASE - 1);
+        cluster.log.elect(ClusterFixture.N1);
+
+        cluster.run(MINUTE);
+
+        for (NodeDriver node : List.of(cluster.node(ClusterFixture.N1), cluster.node(ClusterFixture.N2))) {
+            assertEquals(List.of(), node.wanted(NodeEffect.Propose.class));
+            assertEquals(List.of(), node.wanted(NodeEffect.ChangeSwitch.class));
+        }
         restart(FeatureLevel.PREVIOUS_RELEASE);
-        cluster.until(() -> committed() == FeatureLevel.PREVIOUS_RELEASE, SOON);
-        assertFalse(FeatureLevelUpgrade.heldBy(cluster.node(ClusterFixture.N1).state(), cluster.now())
-                .contains(FeatureLevel.UNSUPPORTED_UPGRADE));
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1, ClusterFixture.N2), MINUTE);
+        assertEquals(FeatureLevel.PREVIOUS_RELEASE, committed());
     }
 
     @Test
@@ -100,23 +118,5 @@ class FeatureLevelUpgradeTest {
                 "node n3 supports only level %d; %s"
                         .formatted(FeatureLevel.PREVIOUS_RELEASE - 1, FeatureLevel.UNSUPPORTED_UPGRADE),
                 FeatureLevelUpgrade.heldBy(cluster.node(ClusterFixture.N2).state(), cluster.now()));
-    }
-
-    @Test
-    void aSilentNodeHoldsTheLevelAndDoesNotLowerIt() {
-        ClusterFixture.configure(cluster.log);
-        cluster.featureLevels.put(ClusterFixture.N1, 3);
-        cluster.featureLevels.put(ClusterFixture.N2, 2);
-        cluster.featureLevels.put(ClusterFixture.N3, 2);
-        cluster.restartControllers(ClusterFixture.N1, ClusterFixture.N2, ClusterFixture.N3);
-        cluster.log.elect(ClusterFixture.N1);
-        cluster.until(() -> committed() == 2, SOON);
-        cluster.node(ClusterFixture.N2).frozen = true;
-        cluster.featureLevels.put(ClusterFixture.N3, 3);
-        cluster.restartControllers(ClusterFixture.N3);
-        cluster.run(MINUTE);
-        assertEquals(2, committed());
-        assertEquals("", heldBy(2));
-        assertTrue(heldBy(3).startsWith("node n2 unreachable for "), () -> heldBy(3));
     }
 }

@@ -141,18 +141,22 @@ class FlowReconcilerTest {
 
     @Test
     void aChangeOfMembersCostsOnlyTheDifference() {
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), SECOND);
         assertEquals(1, changes(n2));
         var delta = n2.wanted(NodeEffect.ChangeSwitch.class).getFirst().delta();
-        assertEquals(264 + 1, delta.size(), "the moved slots and the marker");
-        assertEquals(List.of(), delta.delete());
+        assertEquals(
+                264,
+                delta.add().stream()
+                        .filter(flow -> flow.key().table() == PipelineTable.SLOTS.id())
+                        .count());
+        assertTrue(delta.size() < 264 + 20, "besides the moved slots, only the marker and the tracking");
     }
 
     @Test
     void changeOfOnePoolIsVerifiedByDumpingOnlyThatPool() {
         n2.forget();
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2), SECOND);
         assertEquals(
                 List.of(new TreeSet<>(List.of(ClusterFixture.WEB))),
@@ -188,7 +192,7 @@ class FlowReconcilerTest {
     @Test
     void switchLostDuringAPoolDumpGetsAFullDump() {
         n2.muted.add(NodeEffect.ReadPools.class);
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         cluster.until(() -> !n2.wanted(NodeEffect.ReadPools.class).isEmpty(), SECOND);
         // It comes back empty: the pool alone is found again, all else is gone.
         SortedMap<FlowKey, Flow> before = new TreeMap<>(n2.ovs.flows);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.node.core.install.state.RepairState;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.report.state.RepairCounts;
@@ -81,8 +80,6 @@ class FlowRepairTest {
     @Test
     void repairOfTheCopyFlowsDoesNotRevealTheTag() {
         SimCluster tagged = SimCluster.converged();
-        tagged.log.operator(new Command.SetConnectionTag(0x7654_3210_fedc_ba98L));
-        tagged.run(Duration.ofSeconds(1));
         NodeDriver repairing = tagged.node(ClusterFixture.N2);
         for (int table : List.of(PipelineTable.INGRESS.id(), PipelineTable.SEND_COPY.id())) {
             tagged.forget();

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.report.state.InstallState;
@@ -78,7 +77,8 @@ class GatewayFailoverTest {
         for (NodeId node : nodes) {
             cluster.node(node)
                     .wanted(NodeEffect.SendFrames.class)
-                    .forEach(send -> send.frames()
+                    .forEach(send -> send.frames().stream()
+                            .filter(ArpFrame.class::isInstance)
                             .forEach(frame ->
                                     reported.add(((ArpFrame) frame).sender().toString())));
         }
@@ -282,7 +282,7 @@ class GatewayFailoverTest {
         thaw(N3);
         cluster.run(Duration.ofSeconds(5));
         cluster.node(N3).ovs.refuses = true;
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         cluster.run(SECOND);
         assertEquals(InstallState.INSTALLING, cluster.node(N3).web().state());
         cluster.node(N3).ovs.refuses = false;

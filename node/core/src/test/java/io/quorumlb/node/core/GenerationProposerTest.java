@@ -26,7 +26,7 @@ class GenerationProposerTest {
     private final NodeDriver leader = cluster.node(ClusterFixture.N1);
 
     private int proposals(NodeId id) {
-        return cluster.node(id).wanted(NodeEffect.Propose.class).size();
+        return generations(cluster.node(id)).size();
     }
 
     private PoolGeneration current() {
@@ -104,7 +104,7 @@ class GenerationProposerTest {
     @Test
     void whileAProposalIsPendingThereIsNoOther() {
         leader.muted.add(NodeEffect.Propose.class);
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         cluster.run(Duration.ofMillis(4900));
         assertEquals(1, proposals(ClusterFixture.N1));
         cluster.run(Duration.ofMillis(200));
@@ -114,7 +114,7 @@ class GenerationProposerTest {
     @Test
     void aCommittedProposalStaysPendingUntilTheLogBringsIt() {
         leader.muted.add(NodeEffect.Propose.class);
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         cluster.run(TICK);
         leader.deliver(new NodeEvent.ProposalFinished(
                 proposed(),
@@ -123,31 +123,30 @@ class GenerationProposerTest {
         cluster.run(Duration.ofSeconds(1));
         assertEquals(1, proposals(ClusterFixture.N1));
         leader.muted.clear();
-        cluster.log.operator(leader.wanted(NodeEffect.Propose.class).getFirst().command());
+        cluster.log.operator(proposed());
         cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N1), Duration.ofSeconds(1));
-        cluster.admin("be1", AdminState.ENABLED);
-        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, ClusterFixture.N1), Duration.ofSeconds(1));
+        cluster.holdDown("be2");
+        cluster.run(Duration.ofSeconds(1));
         assertEquals(2, proposals(ClusterFixture.N1));
     }
 
     @Test
     void staleProposalIsReplannedAtOnce() {
         leader.muted.add(NodeEffect.Propose.class);
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         cluster.run(TICK);
-        cluster.admin("be2", AdminState.DRAINED);
+        cluster.holdDown("be2");
         leader.deliver(finished(Outcome.Cause.STALE));
         cluster.run(TICK);
-        List<NodeEffect.Propose> wanted = leader.wanted(NodeEffect.Propose.class);
-        assertEquals(2, wanted.size());
+        assertEquals(2, proposals(ClusterFixture.N1));
         assertEquals(cluster.log.state().revision(), proposed().revision());
-        assertTrue(proposed().reason().contains("be1 drained, be2 drained"));
+        assertTrue(proposed().reason().matches(".*be1 .*be2 .*"), proposed().reason());
     }
 
     @Test
     void rejectionsAndLostLeadershipCauseNoProposalStorm() {
         leader.muted.add(NodeEffect.Propose.class);
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         for (int i = 0; i < 50; i++) {
             cluster.tick(TICK);
             leader.deliver(new NodeEvent.ProposalFinished(proposed(), new ProposeOutcome.NotLeader(Optional.empty())));
@@ -165,8 +164,15 @@ class GenerationProposerTest {
 
     /** Returns the leader's last proposal. */
     private Command.CommitGeneration proposed() {
-        return (Command.CommitGeneration)
-                leader.wanted(NodeEffect.Propose.class).getLast().command();
+        return generations(leader).getLast();
+    }
+
+    private static List<Command.CommitGeneration> generations(NodeDriver node) {
+        return node.wanted(NodeEffect.Propose.class).stream()
+                .map(NodeEffect.Propose::command)
+                .filter(Command.CommitGeneration.class::isInstance)
+                .map(Command.CommitGeneration.class::cast)
+                .toList();
     }
 
     private NodeEvent finished(Outcome.Cause cause) {
@@ -180,7 +186,7 @@ class GenerationProposerTest {
         cluster.node(ClusterFixture.N1).frozen = true;
         cluster.log.cutOff.add(ClusterFixture.N1);
         cluster.log.elect(ClusterFixture.N2);
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         cluster.until(
                 () -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(1));

@@ -70,16 +70,16 @@ class GenerationVerificationsTest {
     @Test
     void aPoolIsSettledWhenNoFurtherGenerationIsDue() {
         assertTrue(settled());
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         long revision = cluster.log.state().revision();
         assertFalse(
                 GenerationVerifications.settled(n1.state(), ClusterFixture.WEB, revision, cluster.now()),
                 "not applied here yet");
         n1.muted.add(NodeEffect.Propose.class);
         cluster.run(TICK);
-        assertFalse(settled(), "drained, and the generation without it is not committed");
+        assertFalse(settled(), "held down, and the generation without it is not committed");
         n1.muted.clear();
-        cluster.log.operator(n1.wanted(NodeEffect.Propose.class).getFirst().command());
+        n1.wanted(NodeEffect.Propose.class).forEach(proposal -> cluster.log.operator(proposal.command()));
         cluster.run(TICK);
         assertTrue(settled());
         assertFalse(GenerationVerifications.settled(n1.state(), 99, 0, cluster.now()), "an unknown pool never is");

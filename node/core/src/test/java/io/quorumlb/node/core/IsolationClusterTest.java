@@ -22,7 +22,7 @@ class IsolationClusterTest {
     private static final List<Integer> MEMBERS = List.of(1, 2, 3, 4);
     private static final Duration DETECTION = Duration.ofSeconds(3);
 
-    private final SimCluster cluster = SimCluster.tracking();
+    private final SimCluster cluster = SimCluster.converged();
 
     @BeforeEach
     void configure() {

@@ -178,7 +178,6 @@ class LinkFaultsTest {
 
     @Test
     void nodeFetchesTheConnectionTableWhenTheSegmentOfTheCopiesReturns() {
-        sim.log.operator(new Command.SetConnectionTag(7));
         sim.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         sim.run(RECOVERY);
         detach(N3, "p2");

@@ -49,7 +49,7 @@ class LoadBalancingClusterTest {
     private final SimCluster cluster = SOURCE_NAT.copy();
 
     private static SimCluster withSourceNat() {
-        SimCluster cluster = SimCluster.tracking();
+        SimCluster cluster = SimCluster.converged();
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         cluster.run(PROMPT);
         return cluster;

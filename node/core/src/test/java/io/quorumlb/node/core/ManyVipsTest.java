@@ -35,7 +35,7 @@ class ManyVipsTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final IpAddress OWNED = IpAddress.parse("10.30.0.60");
 
-    private SimCluster cluster = SimCluster.tracking();
+    private SimCluster cluster = SimCluster.converged();
 
     private void create(String name, IpAddress vip, int port) {
         cluster.log.operator(
@@ -78,7 +78,7 @@ class ManyVipsTest {
     }
 
     private List<List<Integer>> workBeside(int vips) {
-        cluster = SimCluster.tracking();
+        cluster = SimCluster.converged();
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         for (int number = 1; number <= vips; number++) {
             create("other" + number, new Ipv4Address(0x0a64_0000 + number), 8080);

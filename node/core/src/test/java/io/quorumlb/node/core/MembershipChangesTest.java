@@ -65,7 +65,6 @@ class MembershipChangesTest {
 
     @Test
     void nodeThatJoinsWithItsOldFlowsFillsItsConnectionTableFirst() {
-        cluster.log.operator(new Command.SetConnectionTag(7));
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         cluster.run(SECOND);
         cluster.log.operator(new Command.SetNode(

@@ -48,7 +48,6 @@ class NodeSourceNatRulesTest {
 
     static SimCluster translating() {
         SimCluster sim = new OwnedVipCluster().sim;
-        sim.log.operator(new Command.SetConnectionTag(7));
         sim.run(SECOND);
         sim.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         sim.run(SECOND);

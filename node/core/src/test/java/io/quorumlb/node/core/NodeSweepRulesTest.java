@@ -35,8 +35,6 @@ class NodeSweepRulesTest {
 
     @Test
     void entryIsObsoleteOnlyOnceTheNodeKnowsThatItsHandoverHasEnded() {
-        assertEquals(Optional.empty(), NodeSweepRules.of(state(), Optional.empty()));
-        cluster.log.operator(new Command.SetConnectionTag(42));
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.TCP_IDLE_TIMEOUT.to(TIMEOUT)));
         cluster.run(Duration.ofSeconds(1));
         NodeState before = state();

@@ -33,7 +33,7 @@ class OutgoingMembersTest {
     private static final List<Integer> OLD = List.of(1, 2, 3, 4);
     private static final List<Integer> NEW = List.of(5, 6, 7, 8);
 
-    private final SimCluster cluster = SimCluster.tracking();
+    private final SimCluster cluster = SimCluster.converged();
 
     private long replace(String prefix, int port) {
         List<Command.Edit> edits = new ArrayList<>();

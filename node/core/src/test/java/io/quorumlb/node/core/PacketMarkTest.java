@@ -58,7 +58,6 @@ class PacketMarkTest {
 
     @Test
     void userspaceNodeServesOnlyOnceNoConnectionNeedsTheMark() {
-        cluster.log.operator(new Command.SetConnectionTag(7));
         cluster.run(Duration.ofSeconds(2));
         third().ovs.fingerprint = Fingerprint.predicted();
         cluster.restartControllers(ClusterFixture.N3);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class PoolUpgradesTest {
     private static final Duration SOON = Duration.ofSeconds(4);
 
-    private final SimCluster cluster = SimCluster.tracking();
+    private final SimCluster cluster = SimCluster.converged();
 
     private Pool pool() {
         return cluster.log.state().model().pool("web").orElseThrow();

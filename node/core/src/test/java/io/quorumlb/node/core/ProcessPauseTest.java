@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.node.core.health.state.MemberProbe;
 import io.quorumlb.node.core.report.ClusterViews;
 import io.quorumlb.node.core.report.state.InstallState;
@@ -118,7 +117,7 @@ class ProcessPauseTest {
         n1.frozen = true;
         cluster.log.cutOff.add(ClusterFixture.N1);
         cluster.log.elect(ClusterFixture.N2);
-        cluster.admin("be1", AdminState.DRAINED);
+        cluster.holdDown("be1");
         cluster.until(
                 () -> cluster.verified(ClusterFixture.WITHOUT_BE1, ClusterFixture.N2, ClusterFixture.N3),
                 Duration.ofSeconds(1));

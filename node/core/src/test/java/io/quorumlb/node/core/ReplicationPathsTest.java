@@ -23,7 +23,6 @@ class ReplicationPathsTest {
 
     @BeforeEach
     void replicate() {
-        sim.log.operator(new Command.SetConnectionTag(7));
         sim.run(SECOND);
     }
 

@@ -46,7 +46,7 @@ class ReportedWeightsClusterTest {
     /** One probe interval and a commit. */
     private static final Duration PROMPT = Duration.ofSeconds(2);
 
-    private final SimCluster cluster = SimCluster.tracking();
+    private final SimCluster cluster = SimCluster.converged();
 
     @BeforeEach
     void configure() {

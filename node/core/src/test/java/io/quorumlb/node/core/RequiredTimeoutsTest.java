@@ -14,14 +14,11 @@ import io.quorumlb.ovs.flow.ConntrackTimeouts;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A pool's idle timeout counts once the cluster has a connection table and a listener sends it that protocol. */
+/** A pool's idle timeout counts once a listener sends it that protocol. */
 class RequiredTimeoutsTest {
     @Test
     void longestTimeoutOfEachProtocolInUseCounts() {
         ClusterState state = FlatNetwork.withService("web", "192.0.2.50");
-        assertEquals(ConntrackTimeouts.NONE, RequiredTimeouts.of(state));
-
-        state = StateMachine.apply(state, new Command.SetConnectionTag(7)).state();
         Duration timeWait = Duration.ofSeconds(65);
         assertEquals(new ConntrackTimeouts(Duration.ofHours(2), Duration.ZERO, timeWait), RequiredTimeouts.of(state));
 
@@ -44,8 +41,7 @@ class RequiredTimeoutsTest {
 
     @Test
     void sharedMemberPortKeepsClosedConnectionsDuringTimeWait() {
-        ClusterState state = StateMachine.apply(SimCluster.converged().log.state(), new Command.SetConnectionTag(7))
-                .state();
+        ClusterState state = SimCluster.converged().log.state();
         assertEquals(Duration.ZERO, RequiredTimeouts.of(state).closedTcp());
 
         var second = TestObjects.listener(0, "second", IpAddress.parse("10.99.0.11"), Protocol.TCP, 80, 0);

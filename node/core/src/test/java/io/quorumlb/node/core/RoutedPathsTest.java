@@ -54,7 +54,6 @@ class RoutedPathsTest {
         cluster.restartControllers(N1, N2, N3);
         cluster.log.operator(
                 new Command.CreateSegment(ClusterFixture.segment("fabric", 99).withRouted(true)));
-        cluster.log.operator(new Command.SetConnectionTag(42));
         cluster.log.elect(N1);
         cluster.run(Duration.ofSeconds(3));
         export(true);

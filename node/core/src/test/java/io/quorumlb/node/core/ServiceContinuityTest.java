@@ -63,6 +63,8 @@ class ServiceContinuityTest {
     void slowInstallationStillServes() {
         cluster.nodes().forEach(node -> node.muted.add(NodeEffect.ChangeSwitch.class));
         cluster.log.operator(Command.setMemberWeight("web", "be1", 3));
+        // The change waits 2 s for the nodes to track its slots.
+        cluster.run(Duration.ofSeconds(1));
         assertServingThroughout();
     }
 

@@ -485,7 +485,6 @@ class SharedLinkTest {
     void nodeWithoutAGatewayProbesADeletedMemberOnlyIfItNoLongerServes(boolean outgoing) {
         ovs.ports.put(ProbeNetwork.INTERFACE, new SwitchPort(99, ProbeNetwork.INTERFACE, new MacAddress(99)));
         serve();
-        log.operator(new Command.SetConnectionTag(42));
         log.operator(new Command.DeleteListener("vip-192-0-2-50"));
         log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
         log.operator(new Command.CreateListener("web", TestObjects.listener(0, "www", VIP, Protocol.TCP, 8080, 0)));

@@ -6,6 +6,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
+import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.node.core.report.state.InstallState;
 import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEvent;
@@ -68,14 +69,6 @@ final class SimCluster {
         return CONVERGED.copy();
     }
 
-    /** Returns the converged site with the connection table turned on. */
-    static SimCluster tracking() {
-        SimCluster cluster = converged();
-        cluster.log.operator(new Command.SetConnectionTag(42));
-        cluster.run(Duration.ofSeconds(1));
-        return cluster;
-    }
-
     /** Returns a cluster of its own that is as far, for tests that share a long beginning. */
     SimCluster copy() {
         var copy = new SimCluster(log.copy());
@@ -105,6 +98,7 @@ final class SimCluster {
         incarnation++;
         NodeSettings settings = ClusterFixture.settings(id, incarnation)
                 .withMembership(ClusterMembership.configured(ClusterFixture.controlAddresses()))
+                .withRandomTag(TestStates.TAG)
                 .withDisk(disks.getOrDefault(id, ""));
 
         int level = featureLevels.getOrDefault(id, settings.featureLevel());
@@ -217,6 +211,11 @@ final class SimCluster {
                 node.silent.remove(member);
             }
         });
+    }
+
+    /** Takes a member out in one generation. A drain has its slots tracked first. */
+    void holdDown(String member) {
+        log.operator(new Command.HoldMember("web", member, Health.DOWN, 600_000, ""));
     }
 
     void admin(String member, AdminState state) {

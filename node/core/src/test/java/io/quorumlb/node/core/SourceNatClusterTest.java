@@ -39,7 +39,7 @@ class SourceNatClusterTest {
     private static final int FAR = 5;
     private static final Duration SETTLE = Duration.ofSeconds(10);
 
-    private final SimCluster cluster = SimCluster.tracking();
+    private final SimCluster cluster = SimCluster.converged();
 
     @BeforeEach
     void configure() {

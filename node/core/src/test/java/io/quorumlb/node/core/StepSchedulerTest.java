@@ -183,7 +183,7 @@ class StepSchedulerTest {
     }
 
     @Test
-    void writeCostsOneMessagePerPeerAndFewSteps() {
+    void trackingAndMovingSlotsCostFewMessagesAndSteps() {
         NodeDriver follower = cluster.node(N2);
         long before = cluster.generation();
         cluster.admin("be1", AdminState.DRAINED);
@@ -193,8 +193,8 @@ class StepSchedulerTest {
                 .filter(gossip -> gossip.to().equals(N1))
                 .flatMap(gossip -> gossip.message().deltas().stream())
                 .toList();
-        assertEquals(1, deltas.size(), deltas.toString());
-        assertTrue(work.taskRuns() <= 25, work.toString());
+        assertEquals(4, deltas.size(), "each installation is reported when it begins and when it is verified");
+        assertTrue(work.taskRuns() <= 30, work.toString());
     }
 
     @Test

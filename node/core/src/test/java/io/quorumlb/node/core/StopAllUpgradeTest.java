@@ -5,25 +5,19 @@ import static io.quorumlb.node.core.ClusterFixture.N2;
 import static io.quorumlb.node.core.ClusterFixture.N3;
 import static io.quorumlb.node.core.ClusterFixture.WEB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
-import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.wire.SnapshotCodec;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
-import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
-import io.quorumlb.ovs.connection.Replication;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -33,7 +27,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -55,8 +48,8 @@ class StopAllUpgradeTest {
 
     private void startWithoutN3() {
         state().nodes().members().forEach((id, node) -> cluster.disks.put(id, node.disk()));
-        cluster.customize = settings -> settings.withRandomTag(42)
-                .withNextHops(new TreeMap<>(Map.of(IpFamily.IPV4, ClusterFixture.ROUTER, IpFamily.IPV6, ROUTER6)));
+        cluster.customize = settings -> settings.withNextHops(
+                new TreeMap<>(Map.of(IpFamily.IPV4, ClusterFixture.ROUTER, IpFamily.IPV6, ROUTER6)));
         cluster.restartControllers(N1, N2, N3);
         cluster.nodes().forEach(this::attachToTheLab);
         cluster.node(N3).frozen = true;
@@ -81,10 +74,7 @@ class StopAllUpgradeTest {
 
     private void startN3() {
         cluster.node(N3).frozen = false;
-        cluster.until(
-                () -> state().featureLevel() == FeatureLevel.known()
-                        && state().connectionTag().isPresent(),
-                LIMIT);
+        cluster.until(() -> state().featureLevel() == FeatureLevel.known(), LIMIT);
     }
 
     private String digest() {
@@ -108,7 +98,7 @@ class StopAllUpgradeTest {
 
         startWithoutN3();
         cluster.until(() -> storedHandovers().isEmpty() && cluster.verified(digest(), N1, N2), LIMIT);
-        assertEquals(stored.featureLevel(), state().featureLevel());
+        assertEquals(FeatureLevel.PREVIOUS_RELEASE, state().featureLevel());
 
         startN3();
         state().nodes()
@@ -119,39 +109,5 @@ class StopAllUpgradeTest {
         cluster.until(() -> cluster.verified(digest(), N1, N2, N3), LIMIT);
         assertEquals(stored.model().listeners(), state().model().listeners());
         assertTrue(state().model().pools().keySet().stream().allMatch(state()::usesConnectionTable));
-    }
-
-    @Test
-    void sharedMemberPortIsServedFromALocalTableWhileANodeIsAbsent() {
-        cluster.log.operator(new Command.SetFeatureLevel(1));
-        ClusterFixture.configure(cluster.log);
-        cluster.log.operator(new Command.CreateListener(
-                "web", TestObjects.listener(0, "second", ClusterFixture.VIP, Protocol.TCP, 81, 0)));
-        startWithoutN3();
-        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, N1, N2), LIMIT);
-        assertEquals(2, verified().listeners().size());
-        assertEquals(
-                new Replication(0, List.of(), List.of(), false),
-                verified().replication().orElseThrow());
-
-        cluster.admin("be1", AdminState.DRAINED);
-        cluster.until(() -> cluster.verified(ClusterFixture.WITHOUT_BE1, N1, N2), LIMIT);
-        assertEquals(List.of(), storedHandovers());
-
-        startN3();
-        cluster.until(
-                () -> cluster.node(N2)
-                        .state()
-                        .datapath()
-                        .verified()
-                        .flatMap(SwitchIntent::replication)
-                        .filter(copies -> copies.receivers().size() == 2)
-                        .isPresent(),
-                LIMIT);
-        assertNotEquals(0, verified().replication().orElseThrow().tag());
-    }
-
-    private SwitchIntent verified() {
-        return cluster.node(N2).state().datapath().verified().orElseThrow();
     }
 }

@@ -66,7 +66,6 @@ class TableCompletenessTest {
     }
 
     private static SimCluster replicated(SimCluster sim) {
-        sim.log.operator(new Command.SetConnectionTag(7));
         sim.run(SECOND);
         sim.forget();
         return sim;
@@ -100,7 +99,6 @@ class TableCompletenessTest {
         SimCluster fresh = SimCluster.started();
         fresh.nodes().forEach(node -> node.answering.clear());
         ClusterFixture.configure(fresh.log);
-        fresh.log.operator(new Command.SetConnectionTag(7));
         fresh.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         fresh.log.elect(N1);
         fresh.until(() -> !incompleteLevels(fresh).isEmpty(), LIMIT);

@@ -14,23 +14,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestObjects;
-import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.AdminState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.OnFailure;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.query.GenerationVerifications;
 import io.quorumlb.node.core.query.RequiredTimeouts;
-import io.quorumlb.node.core.state.ClusterMembership;
 import io.quorumlb.node.core.state.NodeEffect;
-import io.quorumlb.node.core.state.NodeSettings;
-import io.quorumlb.node.core.time.MonotonicTime;
 import io.quorumlb.ovs.connection.ListenerHandover;
 import io.quorumlb.ovs.connection.PoolTracking;
 import io.quorumlb.ovs.flow.ConntrackTimeouts;
@@ -45,7 +40,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -64,8 +58,7 @@ class TrackedHandoverTest {
     private final SimCluster cluster = SimCluster.converged();
 
     @BeforeEach
-    void turnTheTableOn() {
-        cluster.log.operator(new Command.SetConnectionTag(42));
+    void shortenTheIdleTimeout() {
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.TCP_IDLE_TIMEOUT.to(TIMEOUT)));
         cluster.run(SHORT);
     }
@@ -103,29 +96,6 @@ class TrackedHandoverTest {
         cluster.run(least);
         assertTrue(running());
         cluster.until(() -> !running(), Duration.ofSeconds(12));
-    }
-
-    @Test
-    void leaderProposesItsTagOnceAllNodesSupportIt() {
-        var log = new FakeLog(TestStates.before(Feature.CONNECTION_TABLE));
-        var now = new MonotonicTime(0);
-        NodeSettings settings = ClusterFixture.settings(N1, 1)
-                .withMembership(ClusterMembership.configured(
-                        ClusterFixture.controlAddresses().headMap(N2)))
-                .withRandomTag(987_654_321);
-        for (int level = 1; level <= 2; level++) {
-            var node = new NodeDriver(settings.withFeatureLevel(level), new FakeSwitch(ClusterFixture.PORTS), log, now);
-            log.elect(N1);
-            for (int step = 0; step < 20; step++) {
-                now = now.plus(Duration.ofMillis(50));
-                node.step(now);
-            }
-            assertEquals(level, log.state().featureLevel());
-            assertEquals(
-                    level == 2 ? OptionalLong.of(987_654_321) : OptionalLong.empty(),
-                    log.state().connectionTag());
-            assertFalse(node.wanted(NodeEffect.class).toString().contains("987654321"));
-        }
     }
 
     @Test

@@ -279,9 +279,4 @@ class VipFailoverTest {
         assertTrue(cluster.port(N1).peers().contains(mac));
         assertEquals(List.of(N3), cluster.announcers(OF_N3));
     }
-
-    @Test
-    void clusterWithoutOwnedVipsCommitsNoOwnership() {
-        assertEquals(Ownership.NONE, SimCluster.converged().log.state().ownership());
-    }
 }

@@ -135,6 +135,7 @@ class VipStatusTest {
 
     @Test
     void memberThatRespondsIsNamedWithTheRemedy() {
+        cluster.resolveMembers(N3);
         sim.node(N3).hosts.put(OF_N3, List.of(ClusterFixture.mac(2)));
 
         sim.until(() -> !cluster.health(N1, OF_N3).conflicts().isEmpty(), LIMIT);
@@ -145,6 +146,7 @@ class VipStatusTest {
 
     @Test
     void floodOfForgedResponsesKeepsTheReportSmall() {
+        cluster.resolveMembers(N3);
         sim.node(N3)
                 .hosts
                 .put(

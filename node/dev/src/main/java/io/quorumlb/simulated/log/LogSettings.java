@@ -2,7 +2,6 @@ package io.quorumlb.simulated.log;
 
 import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.feature.Feature;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.function.IntUnaryOperator;
@@ -62,8 +61,8 @@ public record LogSettings(
                 true);
     }
 
-    /** Returns a command as the log stores it: from feature level 1, it may carry the time of its proposal. */
-    Command withTimestamp(Command command, int level) {
-        return Feature.PROPOSAL_TIMESTAMPS.isEnabledAt(level) ? command.proposedAt(wallMillis.getAsLong()) : command;
+    /** Returns a command as the log stores it, with the time of its proposal. */
+    Command withTimestamp(Command command) {
+        return command.proposedAt(wallMillis.getAsLong());
     }
 }

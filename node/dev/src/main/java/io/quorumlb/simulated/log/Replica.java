@@ -396,8 +396,8 @@ final class Replica implements Election.Host {
             outcome.complete(new ProposeOutcome.NotLeader(leader));
             return;
         }
-        Command timed = settings.withTimestamp(command, level);
-        var _ = queue.propose(timed, timed, EntryCodec.toWire(timed).getSerializedSize(), level)
+        Command timed = settings.withTimestamp(command);
+        var _ = queue.propose(timed, timed, EntryCodec.toWire(timed).getSerializedSize())
                 .thenAccept(outcome::complete);
     }
 

@@ -16,7 +16,6 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.disk.DurableFiles;
 import io.quorumlb.disk.FileChecksum;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.state.NodeState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +131,6 @@ public final class InitialSegment implements AutoCloseable {
         }
         if (leads
                 && !cluster.nodes().members().isEmpty()
-                && cluster.supports(Feature.SEGMENT_ROUTERS)
                 && propose.apply(new Command.CreateSegment(segment)).get()
                         instanceof ProposeOutcome.Committed(Outcome.Rejected rejected)
                 && rejected.cause() != Outcome.Cause.ALREADY_EXISTS) {

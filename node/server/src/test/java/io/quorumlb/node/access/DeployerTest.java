@@ -10,9 +10,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.TextFormat;
 import io.grpc.Status.Code;
-import io.quorumlb.consensus.machine.StateMachine;
 import io.quorumlb.consensus.machine.TestStates;
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.Caller;
 import io.quorumlb.consensus.model.Role;
 import io.quorumlb.consensus.wire.FeatureLevels;
@@ -77,8 +75,7 @@ class DeployerTest {
     @Tag("slow")
     void appliesPrunesAndBacksUpWithoutTheSecretsOfAnAdmin(@TempDir Path directory)
             throws IOException, GeneralSecurityException {
-        var tagged = StateMachine.apply(TestStates.latest(), new Command.SetConnectionTag(7));
-        try (var roles = new NodeWithRoles(directory, tagged.state())) {
+        try (var roles = new NodeWithRoles(directory, TestStates.latest())) {
             var deployer = roles.as("deployer");
             var admin = roles.as("admin");
             var _ = admin.createWebhook(TextFormat.parse(

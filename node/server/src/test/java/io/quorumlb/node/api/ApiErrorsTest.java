@@ -27,6 +27,7 @@ import io.quorumlb.proto.v1.ListMembersRequest;
 import io.quorumlb.proto.v1.SetMemberWeightRequest;
 import io.quorumlb.proto.v1.WaitForGenerationRequest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -139,16 +140,31 @@ class ApiErrorsTest {
     }
 
     @Test
+    void noWriteIsProposedBelowTheFloor() throws IOException {
+        try (StandaloneNode old = StandaloneNode.leading(TestStates.atLevel(5))) {
+            StatusRuntimeException rejection = refused(
+                    Code.FAILED_PRECONDITION,
+                    () -> old.api().withDeadlineAfter(Duration.ofSeconds(2)).createPool(SampleRequests.POOL));
+
+            assertTrue(rejection
+                    .getStatus()
+                    .getDescription()
+                    .startsWith("needs feature level 6, the cluster is at 5: node n1 "));
+            assertEquals(List.of(), old.log.proposed());
+        }
+    }
+
+    @Test
     void writeThatANodeCannotApplyIsRejectedWithTheNodesName() throws IOException {
-        try (StandaloneNode old = StandaloneNode.leading(TestStates.atLevel(1))) {
-            old.log.answer(_ -> new ProposeOutcome.TooNew(2, 1));
+        try (StandaloneNode old = StandaloneNode.leading(TestStates.atLevel(6))) {
+            old.log.answer(_ -> new ProposeOutcome.TooNew(7, 6));
             StatusRuntimeException tooNew =
                     refused(Code.FAILED_PRECONDITION, () -> old.api().createPool(SampleRequests.POOL));
             assertEquals(
                     "FEATURE_LEVEL",
                     detail(tooNew, ErrorInfo.class).orElseThrow().getReason());
             assertEquals(
-                    "needs feature level 2, the cluster is at 1: node n1 supports only level 1; upgrade the"
+                    "needs feature level 7, the cluster is at 6: node n1 supports only level 6; upgrade the"
                             + " older nodes, then retry",
                     tooNew.getStatus().getDescription());
         }

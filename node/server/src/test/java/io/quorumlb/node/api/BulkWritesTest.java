@@ -6,13 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.grpc.Status.Code;
-import io.quorumlb.consensus.log.ProposeOutcome;
-import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
-import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.revision.Timers;
-import io.quorumlb.consensus.wire.FeatureLevels;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.ChangeMembersResponse;
 import io.quorumlb.proto.v1.DeleteCascadeResponse;
 import io.quorumlb.proto.v1.Guard;
@@ -25,7 +20,6 @@ import io.quorumlb.proto.v1.UpdatePoolResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -65,21 +59,6 @@ class BulkWritesTest {
 
     BulkWritesTest() throws IOException {
         // Only the field initializer throws.
-    }
-
-    private void startBefore(Feature feature) throws IOException, InterruptedException {
-        cluster.close();
-        ClusterState initial = TestStates.before(feature);
-        int level = initial.featureLevel();
-        cluster = new StandaloneCluster(initial);
-        // Like the real Raft log, rejects entries that an older node could not apply.
-        cluster.node.log.answer(command -> {
-            OptionalInt needed = FeatureLevels.unmetLevel(command, level);
-            return needed.isPresent()
-                    ? new ProposeOutcome.TooNew(needed.getAsInt(), level)
-                    : cluster.node.commit(command);
-        });
-        start();
     }
 
     private void start() throws InterruptedException {
@@ -154,19 +133,6 @@ class BulkWritesTest {
     }
 
     @Test
-    void retryBelowLevelTwoReturnsTheFirstRevision() throws Exception {
-        startBefore(Feature.WRITE_DETAILS);
-        String drain = "selector { label_selector: 'rack=7' pool: 'mail' } drain {} options { request_id: 'r' }";
-        ChangeMembersResponse drained = change(drain);
-        call("SetLabels", "kind: OBJECT_KIND_MEMBER name: 'mail/b' labels { key: 'rack' value: '7' }");
-        String options = "options { request_id: 's' }";
-        DeleteCascadeResponse deleted = delete("POOL", "web", options);
-        assertEquals(deleted.getRevision(), delete("POOL", "web", options).getRevision());
-        assertEquals(drained.getRevision(), change(drain).getRevision());
-        assertEquals(deleted.getRevision(), cluster.revision());
-    }
-
-    @Test
     void selectorIsEvaluatedAgainAfterAConcurrentWrite() throws Exception {
         start();
         var concurrent = new AtomicBoolean(true);
@@ -219,16 +185,6 @@ class BulkWritesTest {
                 response.getWarningsList());
         var holds = (ListGuardHoldsResponse) call("ListGuardHolds", "pools: 'web' revision: " + response.getRevision());
         assertEquals(Guard.GUARD_DISRUPTION, holds.getHolds(0).getGuard());
-    }
-
-    @Test
-    void holdNeedsBatchedTimersButDrainAndCascadeDoNot() throws Exception {
-        startBefore(Feature.BATCHED_TIMERS);
-        long revision = cluster.revision();
-        refused(Code.FAILED_PRECONDITION, "needs feature level 2", () -> change(HOST + HOLD));
-        var _ = change(HOST + "drain {}");
-        var _ = delete("POOL", "web", "");
-        assertEquals(revision + 2, cluster.revision());
     }
 
     @Test

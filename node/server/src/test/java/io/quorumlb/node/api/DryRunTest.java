@@ -1,6 +1,5 @@
 package io.quorumlb.node.api;
 
-import static io.quorumlb.node.api.CallAssertions.refused;
 import static io.quorumlb.node.api.StandaloneCluster.SITE;
 import static io.quorumlb.node.api.StandaloneCluster.changed;
 import static io.quorumlb.node.api.StandaloneCluster.describe;
@@ -9,9 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.Status.Code;
-import io.quorumlb.consensus.machine.TestStates;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.ApplyResponse;
 import io.quorumlb.proto.v1.MemberSlots;
@@ -109,22 +105,5 @@ class DryRunTest {
         assertFalse(pool.hasNext());
         assertEquals("disruption-held", pool.getHolds(0).getCode());
         assertTrue(pool.getUnguarded().getMoved() > 50);
-    }
-
-    @Test
-    void dryRunPredictsALimitedNumberOfTablesWithoutTheSlotLimit() throws IOException {
-        Site.Builder large = Site.newBuilder();
-        for (int i = 0; i < 257; i++) {
-            large.addPools(SITE.getPools(0).toBuilder().setName("p" + i).setSlots(65_536));
-        }
-        ApplyRequest.Builder request = ApplyRequest.newBuilder().setSite(large);
-        try (var old = new StandaloneCluster(TestStates.before(Feature.SLOT_LIMIT))) {
-            refused(
-                    Code.FAILED_PRECONDITION,
-                    "have 16842752 slots",
-                    () -> old.api().apply(request.setDryRun(true).build()));
-            // What is written has no such limit.
-            assertEquals(257, old.api().apply(request.setDryRun(false).build()).getChangesCount());
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlb.node.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.feature.Feature;
@@ -97,7 +98,7 @@ class FailureDefaultsTest {
     @Test
     void onlyTheHostTimeoutThatOlderNodesWouldDropWaitsForTheirUpgrade() {
         assertEquals(Feature.EXPLICIT_HOST_TIMEOUT.level(), levelOf(2000));
-        assertEquals(Feature.PATH_CHECKS.level(), levelOf(3000));
+        assertEquals(FeatureLevel.PREVIOUS_RELEASE, levelOf(3000));
     }
 
     private static int levelOf(int hostTimeoutMillis) {

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.FieldMask;
 import io.grpc.Status.Code;
-import io.quorumlb.consensus.machine.TestStates;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.CreateListenerRequest;
 import io.quorumlb.proto.v1.CreatePoolRequest;
@@ -239,17 +237,10 @@ class ForwardingApiTest {
     }
 
     @Test
-    void nodeIsADirectMemberOnlyFromItsFeatureLevelOn() throws IOException, InterruptedException {
+    void nodeCanBeADirectMember() throws IOException, InterruptedException {
         Site direct =
                 flat(site -> site.removeMembers(1).getPoolsBuilder(0).setForwarding(Forwarding.FORWARDING_DIRECT));
         var self = SampleRequests.member("self", "10.20.0.251:8080");
-        try (var old = new StandaloneCluster(TestStates.before(Feature.DIRECT_NODE_MEMBERS))) {
-            var _ = old.apply(direct);
-            refused(
-                    Code.INVALID_ARGUMENT,
-                    "is node n1, but a node in a direct pool needs feature level 4",
-                    () -> old.api().createMember(self));
-        }
         cluster.node.shareSegment();
         var _ = cluster.apply(direct);
         var _ = cluster.api().createMember(self);

@@ -43,7 +43,6 @@ class HandoverApiTest {
         log.operator(member("g1", "10.20.0.9:8080"));
         plan("web");
         plan("green");
-        log.operator(new Command.SetConnectionTag(7));
     }
 
     private static Command member(String name, String key) {

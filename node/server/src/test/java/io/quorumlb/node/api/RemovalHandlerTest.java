@@ -3,7 +3,6 @@ package io.quorumlb.node.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.IpPrefix;
@@ -13,7 +12,6 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.ownership.NodeLink;
 import io.quorumlb.consensus.ownership.VipAssignment;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.MacAddress;
 import io.quorumlb.proto.v1.AddNodeRequest;
@@ -39,7 +37,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node's VIPs move before it is removed or replaced. Node n4 is a non-voter that never starts. */
@@ -116,11 +113,8 @@ class RemovalHandlerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"VIP_OWNERSHIP, true", "CONFIRMED_DEPARTURES, true", "CONFIRMED_DEPARTURES, false"})
-    void resumedReplacementEndsOnlyItsOwnMaintenance(Feature level, boolean own)
-            throws IOException, InterruptedException {
-        site.close();
-        site = StandaloneCluster.serving(TestStates.atLevel(level.level()));
+    @ValueSource(booleans = {true, false})
+    void resumedReplacementEndsOnlyItsOwnMaintenance(boolean own) throws InterruptedException {
         addOwnerN4();
         var _ = site.api()
                 .setNodeMaintenance(SetNodeMaintenanceRequest.newBuilder()

@@ -160,11 +160,6 @@ public final class SecuredNode implements AutoCloseable {
         return inner.watch.current().cluster().model();
     }
 
-    /** Commits a feature level. */
-    public void raiseFeatureLevel(int level) {
-        var _ = inner.commit(new Command.SetFeatureLevel(level));
-    }
-
     /** What it has refused. */
     List<AuditRecord> refused() {
         return access.rejectedCalls();

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status.Code;
-import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.wire.EntryCodec;
 import io.quorumlb.consensus.wire.FeatureLevels;
@@ -140,30 +139,6 @@ class UpdateHandlerTest {
                 Code.INVALID_ARGUMENT,
                 field + " " + message,
                 () -> updatePool("%s_millis: %d".formatted(field, millis), field + "_millis", ""));
-    }
-
-    @Test
-    void belowLevelTwoWritesTheReleasedEntries() throws IOException, InterruptedException {
-        cluster.close();
-        cluster = StandaloneCluster.serving(TestStates.atLevel(1));
-        var _ = updateMember("weight: 50", "weight", "");
-        assertEquals(50, writes().getLast().getSetMemberWeight().getWeight());
-
-        long revision = cluster.revision();
-        String options = "options { request_id: 'both' }";
-        String values = "weight: 60 labels { key: 'rack' value: 'a' }";
-        assertEquals(
-                revision + 1, updateMember(values, "labels,weight", options).getRevision());
-        assertEquals(
-                List.of(LogEntry.CommandCase.SET_MEMBER_WEIGHT, LogEntry.CommandCase.SET_LABELS),
-                writes().getLast().getBatch().getEntriesList().stream()
-                        .map(LogEntry::getCommandCase)
-                        .toList());
-
-        var _ = updateMember("weight: 70", "weight", "");
-        assertEquals(
-                revision + 1, updateMember(values, "labels,weight", options).getRevision());
-        assertEquals(70, member().getWeight(), "the retry was not executed");
     }
 
     @Test

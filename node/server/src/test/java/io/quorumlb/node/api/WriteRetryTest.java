@@ -248,7 +248,7 @@ class WriteRetryTest {
     @Test
     void aRetryIsRecognizedAfterTheFeatureLevelHasRisen() throws IOException, InterruptedException {
         site.close();
-        site = StandaloneCluster.serving(TestStates.before(Feature.WRITE_DETAILS));
+        site = StandaloneCluster.serving(TestStates.before(Feature.FAILOVER_TIME));
         write("SetMemberWeight", BE1 + "weight: 50");
         write("SetMemberWeight", BE1 + "weight: 60");
         var _ = site.node.commit(new Command.SetFeatureLevel(FeatureLevel.known()));

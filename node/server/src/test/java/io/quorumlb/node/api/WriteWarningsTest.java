@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
-import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.OnFailure;
 import io.quorumlb.proto.v1.Site;
@@ -21,9 +20,7 @@ import org.junit.jupiter.api.Test;
 class WriteWarningsTest {
     private final StandaloneCluster cluster = StandaloneCluster.serving();
 
-    WriteWarningsTest() throws IOException, InterruptedException {
-        cluster.node.commit(new Command.SetConnectionTag(7));
-    }
+    WriteWarningsTest() throws IOException, InterruptedException {}
 
     @AfterEach
     void close() {

@@ -47,7 +47,6 @@ class ConnectionTableGuardsTest {
         // The membership is committed once every node has a data directory.
         ClusterFixture.NODES.forEach(node -> sim.disks.put(node, "disk of " + node));
         ClusterFixture.NODES.forEach(sim::restartControllers);
-        sim.log.operator(new Command.SetConnectionTag(7));
         sim.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         sim.run(SETTLE.multipliedBy(2));
         sim.node(N3).muted.add(NodeEffect.PullTable.class);

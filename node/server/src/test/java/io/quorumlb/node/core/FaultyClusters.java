@@ -64,7 +64,7 @@ final class FaultyClusters {
 
     /** A healthy cluster with the metrics that only source NAT has. */
     SortedMap<NodeId, Supplier<String>> sourceNat() {
-        SimCluster cluster = SimCluster.tracking();
+        SimCluster cluster = SimCluster.converged();
         cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         return seen(cluster);
     }

@@ -33,7 +33,7 @@ class LocalTrafficTest {
             NodeTrafficQuery.newBuilder().setHistory(true).build();
     private static final FlowCounterKey RECEIVED = new FlowCounterKey.Received(1);
 
-    private final SimCluster cluster = SimCluster.tracking();
+    private final SimCluster cluster = SimCluster.converged();
     private final NodeDriver node = cluster.node(ClusterFixture.N2);
     private final LocalTraffic traffic =
             new LocalTraffic(node::state, cluster::now, Instant.EPOCH, LocalTraffic.Origin.NETWORK);

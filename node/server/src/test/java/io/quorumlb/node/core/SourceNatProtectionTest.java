@@ -67,7 +67,6 @@ class SourceNatProtectionTest {
 
     private static SimCluster translating() {
         SimCluster sim = new OwnedVipCluster().sim;
-        sim.log.operator(new Command.SetConnectionTag(7));
         sim.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
         sim.run(SETTLE);
         return sim;

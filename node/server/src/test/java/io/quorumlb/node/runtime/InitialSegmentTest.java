@@ -62,7 +62,6 @@ class InitialSegmentTest {
     @Test
     void leaderCreatesTheSegmentOnceAllNodesHaveStarted() throws Exception {
         InitialSegment.write(data, LAN);
-        assertFalse(step(TestStates.atLevel(0), true));
         assertFalse(step(TestStates.latest(), true), "a majority raises the level on its own");
         assertFalse(step(cluster, false));
         assertEquals(0, cluster.revision());

@@ -2,6 +2,7 @@ package io.quorumlb.verify.arch;
 
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,6 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks that {@link Feature} alone gives feature levels a meaning, and that the {@code .proto} files agree with it. */
 class FeatureTest {
     private static final String CHECKED = "(.*/src/main|verify/(simulation|storm)/src/test)/java/.*\\.java";
+    private static final Pattern REPLAY_AND_RESTORE =
+            Pattern.compile(".*/consensus/(machine/.*|raft/ClusterBootstrap\\.java)");
     private static final Pattern EXEMPT = Pattern.compile(".*/(feature/Feature|model/FeatureLevel)\\.java");
 
     private static final String OPERATOR = "\\s*(?:[<>]=?|[=!]=)\\s*";
@@ -100,12 +103,30 @@ class FeatureTest {
     @Test
     void releasedLevelsGainNoFeature() {
         assertEquals(
-                Map.of(1, 12L, 2, 15L, 3, 6L, 4, 6L, 5, 9L, 6, 4L),
+                Map.of(1, 11L, 2, 7L, 3, 5L, 4, 4L, 5, 6L, 6, 3L),
                 Stream.of(Feature.values())
                         .filter(feature -> feature.isEnabledAt(FeatureLevel.PREVIOUS_RELEASE))
                         .collect(groupingBy(Feature::level, counting())),
                 "a new feature takes the level after FeatureLevel.PREVIOUS_RELEASE");
         assertTrue(FeatureLevel.known() <= FeatureLevel.PREVIOUS_RELEASE + 1, "a release adds at most one level");
+    }
+
+    @Test
+    void onlyReplayAndRestoreKnowTheLevelsUpToTheFloor() throws IOException {
+        Pattern released = Pattern.compile(Stream.of(Feature.values())
+                .filter(feature -> feature.isEnabledAt(FeatureLevel.PREVIOUS_RELEASE))
+                .map(Feature::name)
+                .collect(joining("|", "\\bFeature\\.(?:", ")\\b")));
+        List<String> users = new ArrayList<>();
+        for (Path file : SourceFiles.matching(CHECKED)) {
+            String source = Files.readString(file);
+            if (source.contains("io.quorumlb.feature")
+                    && released.matcher(source).find()) {
+                users.add(file.toString());
+            }
+        }
+        assertTrue(users.removeIf(REPLAY_AND_RESTORE.asMatchPredicate()), "the state machine was not found");
+        assertEquals(List.of(), users, "every running cluster has these features: delete the condition");
     }
 
     @Test
@@ -125,21 +146,10 @@ class FeatureTest {
     @ParameterizedTest
     @CsvSource({
         "VIP_OWNERSHIP, assign_vips",
-        "NODE_LINKS, set_node_links",
-        "SEGMENT_ROUTERS, router",
         "SOURCE_NAT, FORWARDING_SOURCE_NAT",
-        "CONNECTION_TABLE, set_connection_tag",
-        "CONNECTION_RETENTION, kept_members",
-        "PACKET_MARK, SLOT_FUNCTION_PACKET_MARK",
-        "ENROLLMENTS, enrollment",
-        "BATCHED_TIMERS, timers",
-        "WRITE_DETAILS, response",
-        "GROUPED_ENTRIES, group",
         "FAIR_SHARES, evicted",
         "WITNESSES, witness",
         "FAIL_OPEN_HANDOVER, fail_open_owners",
-        "CLIENT_RATE_LIMIT, max_new_connections_per_second_per_client",
-        "PREFERRED_NODES, preferred_nodes",
         "CONNECT_ATTEMPTS, connect_attempts"
     })
     void featureHasTheLevelOfItsField(Feature feature, String field) throws IOException {

@@ -79,7 +79,6 @@ final class StateOwners {
         owners("PoolUpgrades").write("setNextUpgradeCheck");
         owners("TrackingEnds").write("setNextHandoverCheck", "setLearningSince");
         owners("ServiceGrants").write("setNoneServingSince");
-        owners("FeatureLevelUpgrade").write("setNextFeatureLevelCheck");
         owners("StatusEvents").write("setStatusObservation");
         owners("WebhookDelivery").write("setWebhookAttempts");
         owners("GatewayAssignment").write("setNextGatewayCheck");

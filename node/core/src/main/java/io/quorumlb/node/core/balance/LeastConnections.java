@@ -44,9 +44,8 @@ final class LeastConnections {
      *
      * @param delaySeconds the time from a change of the load until a correction takes effect
      * @param pauseSeconds the time since the pool's last adjustment
-     * @param percentMin the lowest percentage that all nodes support
      */
-    record Conditions(double delaySeconds, double pauseSeconds, int percentMin) {}
+    record Conditions(double delaySeconds, double pauseSeconds) {}
 
     private final PoolLoad load;
     private final BurstBound bound;
@@ -178,7 +177,7 @@ final class LeastConnections {
         SortedMap<Integer, Integer> percents = new TreeMap<>();
         for (int i = 0; i < shares.length; i++) {
             long percent = Math.round(LoadWeights.ALL * perWeight.applyAsDouble(i) / highest);
-            percents.put(load.member(i).id(), Math.clamp(percent, conditions.percentMin(), LoadWeights.ALL));
+            percents.put(load.member(i).id(), Math.clamp(percent, 0, LoadWeights.ALL));
         }
         return percents;
     }

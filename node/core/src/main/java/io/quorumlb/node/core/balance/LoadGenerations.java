@@ -7,7 +7,6 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.LoadWeights;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.balance.state.BalanceState.PoolState;
 import io.quorumlb.node.core.forwarding.DigestAgreement;
 import io.quorumlb.node.core.leader.GenerationProposer;
@@ -147,8 +146,7 @@ final class LoadGenerations {
         var observations = new Observations(step.state(), step.now);
         var conditions = new LeastConnections.Conditions(
                 (COUNT_DELAY.toMillis() + Math.max(round.toMillis(), pause(pool).toMillis())) / 1e3,
-                step.now.since(state.proposedAt()).toMillis() / 1e3,
-                step.log().cluster().supports(Feature.SKIPPED_MEMBERS) ? 0 : 1);
+                step.now.since(state.proposedAt()).toMillis() / 1e3);
         return LeastConnections.adjust(
                 state.traffic(),
                 members,

@@ -9,7 +9,6 @@ import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.ReplyKey;
 import io.quorumlb.consensus.model.ReplyKeyIndex;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -179,11 +178,8 @@ public final class DeletedMembers {
         return true;
     }
 
-    /** Every node must track the connections, because a reply may pass any of them. */
-    private boolean canShare(ReplyKey key, List<ReplyKey> own, List<ReplyKey> others) {
-        return cluster.supports(Feature.SHARED_SERVERS)
-                && cluster.connectionTag().isPresent()
-                && others.stream().allMatch(key::hasSamePorts)
+    private static boolean canShare(ReplyKey key, List<ReplyKey> own, List<ReplyKey> others) {
+        return others.stream().allMatch(key::hasSamePorts)
                 && others.size() + own.stream().filter(key::overlaps).count() <= ReplyKey.SHARING_MAX;
     }
 

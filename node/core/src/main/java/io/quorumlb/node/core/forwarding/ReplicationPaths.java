@@ -8,7 +8,6 @@ import io.quorumlb.consensus.model.Segment;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.net.ProbeNetwork;
-import io.quorumlb.net.Protocol;
 import io.quorumlb.net.TunnelType;
 import io.quorumlb.node.core.install.state.ReconcileInputs;
 import io.quorumlb.node.core.network.LinkTargets;
@@ -21,38 +20,21 @@ import io.quorumlb.ovs.flow.SwitchPort;
 import io.quorumlb.ovs.flow.SwitchSnapshot;
 import io.quorumlb.ovs.pipeline.intent.Port;
 import io.quorumlb.ovs.pipeline.intent.SegmentPort;
-import io.quorumlb.ovs.pipeline.intent.SwitchIntent.ServedListener;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * Derives the paths on which the switch exchanges copies of connections. They follow from the committed links, so a
  * restarted controller finds the same flows.
  */
 public final class ReplicationPaths {
-    /** Without senders the switch accepts only the copies of its own controller, so the tag need not be secret. */
-    private static final Replication LOCAL_ONLY = new Replication(0, List.of(), List.of(), false);
-
     private ReplicationPaths() {}
 
-    /**
-     * Returns the desired replication. Until the cluster has a tag, the switch has a connection table only if the
-     * listeners need one, and exchanges no copies.
-     */
-    static Optional<Replication> desired(
-            ReconcileInputs inputs,
-            SwitchSnapshot snapshot,
-            SortedMap<String, SegmentPort> ports,
-            List<ServedListener> listeners) {
+    static Replication desired(ReconcileInputs inputs, SwitchSnapshot snapshot, SortedMap<String, SegmentPort> ports) {
         ClusterState cluster = inputs.cluster();
-        if (cluster.connectionTag().isEmpty()) {
-            return Optional.of(LOCAL_ONLY).filter(_ -> mayNeedTable(listeners));
-        }
         List<Segment> segments = byPreference(cluster.model());
         List<Replication.Peer> receivers = new ArrayList<>();
         List<Replication.Peer> senders = new ArrayList<>();
@@ -65,30 +47,15 @@ public final class ReplicationPaths {
                 }
             }
         }
-        return Optional.of(new Replication(
-                cluster.connectionTag().getAsLong(),
+        return new Replication(
+                cluster.connectionTag().orElseThrow(),
                 receivers,
                 senders.stream().distinct().toList(),
                 inputs.filling(),
                 inputs.settings().datapath() == DatapathType.SYSTEM
                         && inputs.network()
                                 .filter(NetworkView::conntrackCrowded)
-                                .isPresent()));
-    }
-
-    /** Returns true if a listener remembers its UDP flows, or two can share a member port. */
-    private static boolean mayNeedTable(List<ServedListener> listeners) {
-        SortedSet<Integer> tcp = new TreeSet<>();
-        SortedSet<Integer> udp = new TreeSet<>();
-        for (ServedListener listener : listeners) {
-            SortedSet<Integer> reached = listener.traffic().transport().equals(Optional.of(Protocol.UDP)) ? udp : tcp;
-            if (listener.remembered()
-                    || !reached.add(listener.poolId())
-                    || listener.fallback().filter(pool -> !reached.add(pool)).isPresent()) {
-                return true;
-            }
-        }
-        return false;
+                                .isPresent());
     }
 
     /** Returns a port on which this node exchanges copies and whose link is down; empty if there is none. */

@@ -227,7 +227,7 @@ public final class SwitchIntents {
                 parts.fragments(),
                 VipProbePaths.desired(inputs, built, serving, snapshot, segments),
                 TunnelIntents.desired(inputs, built, serving, snapshot, segments),
-                ReplicationPaths.desired(inputs, snapshot, segments, listeners),
+                Optional.of(ReplicationPaths.desired(inputs, snapshot, segments)),
                 LinkIntents.desired(inputs, snapshot, nextHops)));
     }
 

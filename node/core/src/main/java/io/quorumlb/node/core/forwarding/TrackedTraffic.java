@@ -18,10 +18,8 @@ public final class TrackedTraffic {
 
     /** Returns true if the switches track the connections of some listener. */
     public static boolean exists(ClusterState cluster) {
-        return cluster.connectionTag().isPresent()
-                && (!cluster.handovers().pools().isEmpty()
-                        || cluster.model().pools().values().stream()
-                                .anyMatch(pool -> isAlwaysTracked(cluster.model(), pool)));
+        return !cluster.handovers().pools().isEmpty()
+                || cluster.model().pools().values().stream().anyMatch(pool -> isAlwaysTracked(cluster.model(), pool));
     }
 
     private static boolean isAlwaysTracked(Model model, Pool pool) {

@@ -2,13 +2,11 @@ package io.quorumlb.node.core.forwarding;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.machine.state.ConnectionRetention;
-import io.quorumlb.consensus.model.Affinity;
 import io.quorumlb.consensus.model.Listener;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.PoolGeneration;
 import io.quorumlb.consensus.pool.PoolHandover;
 import io.quorumlb.consensus.pool.SlotMappingChange;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.HashFields;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.ovs.connection.ClientAffinity;
@@ -86,9 +84,7 @@ final class TrackingIntents {
                         change.previous().hash(),
                         change.previous().function(),
                         change.pools(),
-                        change.learningRevision() > 0
-                                && (listener.affinity() != Affinity.REMEMBERED
-                                        || cluster.supports(Feature.AFFINITY_HANDOVER)),
+                        change.learningRevision() > 0,
                         change.held().map(SlotMappingChange.Held::function)));
     }
 }

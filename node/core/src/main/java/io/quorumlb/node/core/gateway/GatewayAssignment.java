@@ -106,7 +106,7 @@ public final class GatewayAssignment {
     /** The connection table needs the same verdict for a node that has no gateway to fail over. */
     private static void recordFailuresWithoutGateways(StepContext step, NodeRanking ranking) {
         ClusterState cluster = step.log().cluster();
-        if (cluster.connectionTag().isEmpty() || !Proposals.mayPropose(step, ProposalTopic.FAILED_NODES.key())) {
+        if (!Proposals.mayPropose(step, ProposalTopic.FAILED_NODES.key())) {
             return;
         }
         SortedSet<NodeId> before = cluster.handovers().failedNodes();

@@ -47,7 +47,7 @@ public final class TableCompleteness {
 
     private static TableStatus status(StepContext step) {
         TableState table = step.datapath().table();
-        if (step.log().cluster().connectionTag().isEmpty()) {
+        if (!step.log().cluster().meetsFloor()) {
             return TableStatus.UNKNOWN;
         }
         if (table.gap().isEmpty() || !table.tracked()) {

@@ -155,9 +155,6 @@ final class TableGaps {
     private static void assess(StepContext step, SwitchSnapshot snapshot) {
         step.setConnectionTable(step.datapath().table().withAssessed(true));
         ClusterState cluster = step.log().cluster();
-        if (cluster.connectionTag().isEmpty()) {
-            return;
-        }
         DeadReceivers.adopt(step, snapshot);
         if (ReadBack.isFilling(snapshot)) {
             open(step, Kind.CERTAIN, "its previous controller did not finish the transfer");

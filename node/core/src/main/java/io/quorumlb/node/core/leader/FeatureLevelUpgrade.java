@@ -5,6 +5,7 @@ import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.proposal.Proposals;
+import io.quorumlb.node.core.proposal.state.ProposalKey;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
 import io.quorumlb.node.core.report.ClusterView.NodeView;
 import io.quorumlb.node.core.report.ClusterViews;
@@ -12,55 +13,60 @@ import io.quorumlb.node.core.state.NodeEffect.Severity;
 import io.quorumlb.node.core.state.NodeState;
 import io.quorumlb.node.core.state.StepContext;
 import io.quorumlb.node.core.time.MonotonicTime;
-import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /**
- * Raises the feature level, on the leader, to the lowest level that any node supports, including nodes out of service.
- * An unreachable node blocks the upgrade, because it may return with its old version. A new cluster does not wait
- * for such a node, because it has no old version.
+ * Brings the cluster to {@linkplain ClusterState#meetsFloor the floor}, and then to the lowest level that any node supports,
+ * including nodes out of service. Above the floor an unreachable node blocks the upgrade, because it may return with the
+ * previous release. A new cluster does not wait for such a node, because it has no old version.
  */
 public final class FeatureLevelUpgrade {
-    private static final Duration PERIOD = Duration.ofMillis(500);
-
     private FeatureLevelUpgrade() {}
 
     public static void tick(StepContext step) {
-        if (!mayRise(step)
-                || !Proposals.mayPropose(step, ProposalTopic.FEATURE_LEVEL.key())
-                || !step.now.reached(step.leaderTasks().nextFeatureLevelCheck())) {
+        if (!step.log().leadsCurrentLog()) {
             return;
         }
+        ClusterState cluster = step.log().cluster();
+        if (!FeatureLevel.isTooOld(cluster.featureLevel())
+                && cluster.connectionTag().isEmpty()) {
+            ProposalKey key = ProposalTopic.FEATURE_LEVEL.key();
+            if (Proposals.mayPropose(step, key)) {
+                step.logEvent(Severity.INFO, "connection-table-proposed", "proposing the tag of the connection table");
+                Proposals.propose(step, key, step.settings().tagProposal());
+            }
+        } else if (cluster.featureLevel() < step.settings().featureLevel()) {
+            int level = commonLevel(step);
+            ProposalKey key = ProposalTopic.FEATURE_LEVEL.key(level);
+            if (level > cluster.featureLevel() && !FeatureLevel.isTooOld(level) && Proposals.mayPropose(step, key)) {
+                step.logEvent(
+                        Severity.INFO,
+                        "feature-level-proposed",
+                        "all nodes support a higher feature level; proposing it level=%d",
+                        level);
+                Proposals.propose(step, key, new Command.SetFeatureLevel(level));
+            }
+        }
+    }
+
+    /** Older data waits for the reports of a majority, because the floor would stop nodes that are too old. */
+    private static int commonLevel(StepContext step) {
         NodeState state = step.state();
-        int unreachable = isNew(step.log().cluster()) ? step.settings().featureLevel() : 0;
-        int least = step.settings().nodes().stream()
+        long heard = step.settings().voters().stream()
+                .filter(node -> supportedLevel(state, node, step.now).isPresent())
+                .count();
+        int unreachable = isNew(step.log().cluster())
+                ? step.settings().featureLevel()
+                : heard >= step.settings().majority() ? FeatureLevel.PREVIOUS_RELEASE : 0;
+        return step.settings().nodes().stream()
                 .mapToInt(node -> supportedLevel(state, node, step.now).orElse(unreachable))
                 .min()
                 .orElse(0);
-        boolean rises = least > step.log().cluster().featureLevel();
-        step.setNextFeatureLevelCheck(step.now.plus(PERIOD));
-        if (rises) {
-            step.logEvent(
-                    Severity.INFO,
-                    "feature-level-proposed",
-                    "all nodes support a higher feature level; proposing it level=%d",
-                    least);
-            Proposals.propose(step, ProposalTopic.FEATURE_LEVEL.key(), new Command.SetFeatureLevel(least));
-        }
     }
 
     private static boolean isNew(ClusterState cluster) {
         return FeatureLevel.isInitial(cluster.featureLevel()) && cluster.revision() == 0;
-    }
-
-    /** Returns true if the cluster has this node's feature level, and the last check for a higher one is a period old. */
-    static boolean isSettled(StepContext step) {
-        return !mayRise(step) && step.now.reached(step.leaderTasks().nextFeatureLevelCheck());
-    }
-
-    private static boolean mayRise(StepContext step) {
-        return step.log().cluster().featureLevel() < step.settings().featureLevel();
     }
 
     /** Returns the highest level that a node supports; empty if it is unreachable. */

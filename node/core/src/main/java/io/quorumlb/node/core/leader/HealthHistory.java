@@ -19,7 +19,6 @@ import io.quorumlb.consensus.plan.Verdicts;
 import io.quorumlb.consensus.pool.Health;
 import io.quorumlb.consensus.pool.Observation;
 import io.quorumlb.consensus.pool.PoolGeneration;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.TableMember;
 import io.quorumlb.node.core.gossip.state.GossipState;
 import io.quorumlb.node.core.leader.state.MemberHistory;
@@ -242,7 +241,7 @@ public final class HealthHistory {
         state.probeSchedule().deletedOf(pool.id()).forEach(member -> deleted.add(member.id()));
         for (Member member : state.probeSchedule().probedOf(cluster.model(), pool.id())) {
             List<Observation> fresh = Verdicts.fresh(observations.of(member.id()), voters, limit);
-            if (cluster.supports(Feature.CONNECTION_RETENTION) && Verdicts.unreachable(fresh, voters)) {
+            if (Verdicts.unreachable(fresh, voters)) {
                 unreachable.add(member.id());
             }
             if (pool.singlePrimary() && Verdicts.timedOut(fresh, voters)) {

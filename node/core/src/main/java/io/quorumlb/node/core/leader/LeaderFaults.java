@@ -113,7 +113,10 @@ public final class LeaderFaults {
         if (unready != past.unreadySince().isPresent()) {
             step.setStepDowns(past.withUnreadySince(unready ? Optional.of(step.now) : Optional.empty()));
         } else if (unready && step.now.reached(past.unreadySince().orElseThrow().plus(BARRIER_MAX))) {
-            return Optional.of("its read barrier has not passed for %d s".formatted(BARRIER_MAX.toSeconds()));
+            return Optional.of(
+                    step.log().isCurrent()
+                            ? "other nodes are too old for this version to lead them"
+                            : "its read barrier has not passed for %d s".formatted(BARRIER_MAX.toSeconds()));
         }
         return step.log().health().disk() == DiskLatency.STUCK
                 ? Optional.of("an entry has waited for its Raft log disk for 2 s")

@@ -5,7 +5,6 @@ import io.quorumlb.consensus.machine.state.ClusterNodes;
 import io.quorumlb.consensus.model.ClusterNode;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.proposal.Proposals;
 import io.quorumlb.node.core.proposal.state.ProposalTopic;
@@ -30,8 +29,7 @@ public final class MembershipChanges {
     public static void tick(StepContext step) {
         // Runs once per heartbeat. The commands are idempotent.
         if (Proposals.mayPropose(step, ProposalTopic.MEMBERSHIP.key())
-                && step.now.reached(step.gossip().nextHeartbeat())
-                && step.log().cluster().supports(Feature.COMMITTED_MEMBERSHIP)) {
+                && step.now.reached(step.gossip().nextHeartbeat())) {
             NodeState state = step.state();
             next(state, step.now)
                     .ifPresent(command -> Proposals.propose(step, ProposalTopic.MEMBERSHIP.key(), command));
@@ -55,16 +53,14 @@ public final class MembershipChanges {
         return Optional.empty();
     }
 
-    /** Waits for all nodes: a node that has not reported may run a version without data directory IDs. */
+    /** Waits until all nodes have reported the IDs of their data directories. */
     private static Optional<Command> bootstrap(NodeState state, MonotonicTime now) {
         List<ClusterNode> initialNodes = new ArrayList<>();
         for (NodeId node : state.settings().nodes()) {
             IpAddress address = state.settings().membership().addresses().get(node);
             String disk = DataDirectoryIds.of(state, node, now);
             boolean witness = state.settings().membership().isWitness(node);
-            if (address == null
-                    || disk.isEmpty()
-                    || (witness && !state.cluster().supports(Feature.WITNESSES))) {
+            if (address == null || disk.isEmpty()) {
                 return Optional.empty();
             }
             initialNodes.add(new ClusterNode(node, address, VotingRole.VOTER, disk).withWitness(witness));

@@ -7,7 +7,6 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.plan.Verdicts;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.gossip.state.EntryKey;
 import io.quorumlb.node.core.gossip.state.RecordEntry;
 import io.quorumlb.node.core.gossip.state.RecordVersion;
@@ -47,12 +46,6 @@ final class PlanningScope {
     /** The window doubles up to this length while each batch finds the previous one still in progress. */
     private static final Duration BATCH_WINDOW_MAX = Duration.ofMillis(400);
 
-    /**
-     * No scan starts while this many generations are in flight, if each needs its own Raft log entry. More would time out
-     * and be proposed again, whereas a pool that waits here gets one generation for all its changes.
-     */
-    private static final int UNGROUPED_PROPOSALS_MAX = 32;
-
     private PlanningScope() {}
 
     /** Returns true if a pool is waiting for a scan. */
@@ -64,7 +57,9 @@ final class PlanningScope {
     /** Removes and returns the deferred pools whose turn has come, and then those that have been due for the longest time. */
     static List<Pool> takeDue(StepContext step) {
         Deadlines due = step.planning().due();
-        if (!hasDue(step) || Proposals.inFlight(step, ProposalTopic.GENERATION).size() >= proposalsMax(step)) {
+        // More would time out and be proposed again, whereas a pool that waits gets one generation for all its changes.
+        if (!hasDue(step)
+                || Proposals.inFlight(step, ProposalTopic.GENERATION).size() >= ProposalQueue.GROUP_COMMANDS_MAX) {
             return List.of();
         }
         Model model = step.log().cluster().model();
@@ -86,12 +81,6 @@ final class PlanningScope {
                 .pausedUntil(due.isDue(step.now) ? step.now.plus(PAUSE) : step.now)
                 .build());
         return Collections.unmodifiableList(pools);
-    }
-
-    private static int proposalsMax(StepContext step) {
-        return step.log().cluster().supports(Feature.GROUPED_ENTRIES)
-                ? ProposalQueue.GROUP_COMMANDS_MAX
-                : UNGROUPED_PROPOSALS_MAX;
     }
 
     /** Makes pools due no later than the given time. */

@@ -7,7 +7,6 @@ import io.quorumlb.consensus.plan.Plan;
 import io.quorumlb.consensus.plan.PoolView;
 import io.quorumlb.consensus.pool.GenerationCause;
 import io.quorumlb.consensus.pool.Health;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.leader.state.PoolHistory;
 import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.proposal.Proposals;
@@ -25,8 +24,8 @@ final class RoutineGenerations {
     /** Half of a Raft log entry; the rest is left to writes. */
     private static final int IN_FLIGHT_MAX = ProposalQueue.GROUP_COMMANDS_MAX / 2;
 
-    /** The limit while each generation needs its own entry. */
-    private static final int UNGROUPED_IN_FLIGHT_MAX = 4;
+    /** Some room stays, so that a leader whose switch is stuck does not stop the other nodes' changes. */
+    private static final int IN_FLIGHT_MIN = 4;
 
     /** Waiting pools proceed in groups, which share the fixed cost of an entry and of a bundle on every node. */
     private static final int GROUP_MIN = IN_FLIGHT_MAX / 2;
@@ -88,7 +87,7 @@ final class RoutineGenerations {
             return false;
         }
         long room = room(step);
-        return room >= GROUP_MIN || (room > 0 && (!isGrouped(step) || inFlight(step) == 0));
+        return room >= GROUP_MIN || (room > 0 && inFlight(step) == 0);
     }
 
     /** Removes and returns the waiting pools that may proceed, but no further pool after the given number of members. */
@@ -106,13 +105,7 @@ final class RoutineGenerations {
     }
 
     private static long room(StepContext step) {
-        // Some room stays, so that a leader whose switch is stuck does not stop the other nodes' changes.
-        int limit = Math.max(UNGROUPED_IN_FLIGHT_MAX, IN_FLIGHT_MAX - uninstalledPools(step));
-        return (isGrouped(step) ? limit : UNGROUPED_IN_FLIGHT_MAX) - inFlight(step);
-    }
-
-    private static boolean isGrouped(StepContext step) {
-        return step.log().cluster().supports(Feature.GROUPED_ENTRIES);
+        return Math.max(IN_FLIGHT_MIN, IN_FLIGHT_MAX - uninstalledPools(step)) - inFlight(step);
     }
 
     private static long inFlight(StepContext step) {

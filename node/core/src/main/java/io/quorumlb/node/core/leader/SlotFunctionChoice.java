@@ -2,7 +2,6 @@ package io.quorumlb.node.core.leader;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.SlotFunction;
 import io.quorumlb.node.core.install.HashFingerprint;
 import io.quorumlb.node.core.proposal.Proposals;
@@ -28,15 +27,10 @@ public final class SlotFunctionChoice {
 
     public static void tick(StepContext step) {
         if (!Proposals.mayPropose(step, ProposalTopic.SLOT_FUNCTION.key())
-                || !step.log().cluster().supports(Feature.SLOT_FUNCTION_CHOICE)
-                || !FeatureLevelUpgrade.isSettled(step)
                 || !isUndecided(step.log().cluster())) {
             return;
         }
-        // Nodes that have verified the packet mark are about to raise the level.
-        Optional<SlotFunction> best = bestVerified(step)
-                .filter(function -> function != SlotFunction.PACKET_MARK
-                        || step.log().cluster().supports(Feature.PACKET_MARK));
+        Optional<SlotFunction> best = bestVerified(step);
         if (best.isPresent()) {
             step.logEvent(
                     Severity.INFO,
@@ -50,7 +44,6 @@ public final class SlotFunctionChoice {
     /** Returns true if the first members should wait, because the nodes are about to report their fingerprints. */
     static boolean pending(StepContext step) {
         return !step.now.reached(step.log().leadershipSince().plus(FINGERPRINT_WAIT))
-                && Feature.SLOT_FUNCTION_CHOICE.isEnabledAt(step.settings().featureLevel())
                 && isUndecided(step.log().cluster())
                 && (!HashFingerprint.allKnown(step.state())
                         || bestVerified(step).isPresent());

@@ -1,7 +1,6 @@
 package io.quorumlb.node.core.path;
 
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.network.NeighbourResolution;
 import io.quorumlb.node.core.network.state.Attachment;
@@ -55,11 +54,7 @@ public final class EchoRounds {
     private EchoRounds() {}
 
     public static void tick(StepContext step) {
-        if (!step.now.reached(step.gossip().nextHeartbeat())
-                || !step.log().cluster().supports(Feature.PATH_CHECKS)) {
-            return;
-        }
-        if (isQuiet(step)) {
+        if (!step.now.reached(step.gossip().nextHeartbeat()) || isQuiet(step)) {
             return;
         }
         SortedMap<String, Attachment> attachments = EchoHosts.links(step);

@@ -3,7 +3,6 @@ package io.quorumlb.node.core.path;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.network.LinkTargets;
 import io.quorumlb.node.core.path.state.FreshCheckState;
@@ -56,10 +55,8 @@ public final class FreshChecks {
 
     /** Returns true if a serving member of these pools has path checks. No pool means all. */
     public static boolean apply(ClusterState cluster, SortedSet<Integer> pools) {
-        return cluster.supports(Feature.PATH_CHECKS)
-                && serving(cluster, pools)
-                        .anyMatch(member ->
-                                !PathRoutes.ports(cluster.model(), member).isEmpty());
+        return serving(cluster, pools)
+                .anyMatch(member -> !PathRoutes.ports(cluster.model(), member).isEmpty());
     }
 
     private static Stream<Member> serving(ClusterState cluster, SortedSet<Integer> pools) {

@@ -7,7 +7,6 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.model.Segment;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.maglev.MemberKey;
 import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
@@ -49,9 +48,6 @@ public final class PathRoutes {
         Pool pool = cluster.model().pools().get(member.poolId());
         if (state.settings().isWitness()) {
             return Optional.of("a witness forwards nothing");
-        }
-        if (!cluster.supports(Feature.PATH_CHECKS)) {
-            return Optional.of("a node runs an older version");
         }
         if (pool == null || pool.forwarding() != Forwarding.SOURCE_NAT) {
             return Optional.of("the pool does not use source NAT");

@@ -1,7 +1,6 @@
 package io.quorumlb.node.core.path;
 
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.core.memo.Deadlines;
 import io.quorumlb.node.core.memo.DecisionInputs;
 import io.quorumlb.node.core.network.NeighbourResolution;
@@ -52,8 +51,7 @@ public final class PathScheduler {
     private PathScheduler() {}
 
     public static void tick(StepContext step) {
-        if (!step.now.reached(step.gossip().nextHeartbeat())
-                || !step.log().cluster().supports(Feature.PATH_CHECKS)) {
+        if (!step.now.reached(step.gossip().nextHeartbeat())) {
             return;
         }
         followConfiguration(step);

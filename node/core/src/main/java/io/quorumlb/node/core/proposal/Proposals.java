@@ -28,9 +28,11 @@ public final class Proposals {
                 && step.log().caughtUp();
     }
 
-    /** Returns true if this node leads and the key has no proposal in flight. */
+    /** Returns true if this node leads and the key has no proposal in flight. Below the floor, only the level may rise. */
     public static boolean mayPropose(StepContext step, ProposalKey key) {
-        return leads(step) && !isInFlight(step, key);
+        boolean entitled =
+                key.topic() == ProposalTopic.FEATURE_LEVEL ? step.log().leadsCurrentLog() : leads(step);
+        return entitled && !isInFlight(step, key);
     }
 
     /** Returns true if the key has a proposal that is neither released nor due for a retry. */

@@ -13,7 +13,6 @@ import io.quorumlb.ovs.flow.DatapathType;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -40,7 +39,7 @@ import java.util.stream.Stream;
  * @param identity distinguishes a recovered or restored cluster from its predecessor of the same name; empty if there
  *     was none
  * @param bgp true if the node announces routes through BIRD; without it the node serves only owned VIPs
- * @param tagProposal the random tag that this node proposes as the leader of a cluster without one; empty to propose none
+ * @param tagProposal the random tag that this node proposes as the leader of a cluster without one
  */
 @RecordBuilder
 public record NodeSettings(
@@ -59,7 +58,7 @@ public record NodeSettings(
         String disk,
         String identity,
         boolean bgp,
-        Optional<Command.SetConnectionTag> tagProposal)
+        Command.SetConnectionTag tagProposal)
         implements NodeSettingsBuilder.With {
     public NodeSettings {
         nextHops = Collections.unmodifiableSortedMap(new TreeMap<>(nextHops));
@@ -71,7 +70,7 @@ public record NodeSettings(
         }
     }
 
-    /** Creates settings with this version's defaults. */
+    /** Creates settings with this version's defaults. A real node also needs {@link #withRandomTag}. */
     public NodeSettings(
             String clusterId,
             NodeId self,
@@ -96,7 +95,7 @@ public record NodeSettings(
                 "",
                 "",
                 true,
-                Optional.empty());
+                new Command.SetConnectionTag(1));
         if (!voters.contains(self)) {
             throw new IllegalArgumentException(
                     "node '%s' is not in the cluster's node list %s".formatted(self, voters));
@@ -115,7 +114,7 @@ public record NodeSettings(
      * @param random the number that an off-link sender must not be able to guess
      */
     public NodeSettings withRandomTag(long random) {
-        return withTagProposal(Optional.of(new Command.SetConnectionTag(random == 0 ? 1 : random)));
+        return withTagProposal(new Command.SetConnectionTag(random == 0 ? 1 : random));
     }
 
     /** Returns the distinct attachments, the uplink first. */

@@ -404,10 +404,6 @@ public final class StepContext {
         leaderTasks = leaderTasks.withNoneServingSince(next);
     }
 
-    public void setNextFeatureLevelCheck(MonotonicTime next) {
-        leaderTasks = leaderTasks.withNextFeatureLevelCheck(next);
-    }
-
     public void setNextUpgradeCheck(MonotonicTime next) {
         leaderTasks = leaderTasks.withNextUpgradeCheck(next);
     }

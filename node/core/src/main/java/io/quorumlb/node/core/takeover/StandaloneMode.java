@@ -74,7 +74,10 @@ public final class StandaloneMode {
         } else if (leavesQuorum(step) || (step.log().frozen(step.now) && TakeoverRules.isLeftBehind(step))) {
             forgetContact(step);
         }
-        if (step.log().caughtUp() || standalone.installs() || !step.log().frozen(step.now)) {
+        if (step.log().caughtUp()
+                || standalone.installs()
+                || !step.log().frozen(step.now)
+                || !step.log().cluster().meetsFloor()) {
             return;
         }
         if (standalone.isOn() || obstacle(step).isEmpty()) {
@@ -136,7 +139,7 @@ public final class StandaloneMode {
             return Optional.of("has nothing to serve");
         }
         if (!standalone.forced() && !step.log().cluster().allowsProvisionalTakeover()) {
-            return Optional.of(TakeoverRules.whyOff(step.log().cluster(), self));
+            return Optional.of(TakeoverRules.whyOff(self));
         }
         if (!isRecent(step)) {
             return Optional.of(TakeoverRules.needsCommand(self, "does not know that its state is recent"));

@@ -5,7 +5,6 @@ import static io.quorumlb.node.core.ranking.PeerPathProbe.isDead;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
@@ -90,7 +89,7 @@ final class TakeoverRules {
             return Optional.empty();
         }
         if (!cluster.allowsProvisionalTakeover()) {
-            return Optional.of(whyOff(cluster, self));
+            return Optional.of(whyOff(self));
         }
         if (!step.settings().voters().contains(self)) {
             return Optional.of(needsCommand(self, "is no voter"));
@@ -131,12 +130,8 @@ final class TakeoverRules {
                         hasLeader(report) || report.appliedIndex() > step.log().appliedIndex());
     }
 
-    static String whyOff(ClusterState cluster, NodeId self) {
-        return needsCommand(
-                self,
-                cluster.supports(Feature.PROVISIONAL_TAKEOVER)
-                        ? "has provisional takeover turned off"
-                        : "needs feature level 6 for a provisional takeover");
+    static String whyOff(NodeId self) {
+        return needsCommand(self, "has provisional takeover turned off");
     }
 
     static String needsCommand(NodeId self, String cause) {

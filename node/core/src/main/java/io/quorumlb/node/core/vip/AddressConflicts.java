@@ -1,7 +1,6 @@
 package io.quorumlb.node.core.vip;
 
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.InterfacePrefix;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.gossip.state.PeerRecord;
@@ -54,9 +53,6 @@ public final class AddressConflicts {
     static SortedMap<IpAddress, String> watched(
             StepContext step, SwitchIntent verified, SortedMap<IpAddress, String> ownedVips) {
         SortedMap<IpAddress, String> watched = new TreeMap<>(ownedVips);
-        if (!step.log().cluster().supports(Feature.NODE_LINKS)) {
-            return watched;
-        }
         verified.segments()
                 .forEach((name, port) -> Optional.ofNullable(
                                 step.settings().segments().get(name))

@@ -4,7 +4,6 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.ownership.NodeLink;
-import io.quorumlb.net.Forwarding;
 import io.quorumlb.node.core.ranking.NodeRanking;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -17,7 +16,7 @@ import java.util.TreeMap;
 final class LinkRegistration {
     private LinkRegistration() {}
 
-    /** Returns the command that brings the committed links up to date; empty if they are, or no flow needs them. */
+    /** Returns the command that brings the committed links up to date; empty if they are. */
     static Optional<Command> change(ClusterState cluster, NodeRanking ranking) {
         SortedMap<NodeId, SortedMap<String, NodeLink>> changed = new TreeMap<>();
         // A restored cluster may have other nodes.
@@ -36,18 +35,6 @@ final class LinkRegistration {
                                 changed.put(node, links);
                             }
                         }));
-        return changed.isEmpty() || !areNeeded(cluster, changed)
-                ? Optional.empty()
-                : Optional.of(new Command.SetNodeLinks(changed));
-    }
-
-    private static boolean areNeeded(ClusterState cluster, SortedMap<NodeId, SortedMap<String, NodeLink>> reported) {
-        return cluster.connectionTag().isPresent()
-                || !cluster.nodeLinks().isEmpty()
-                || !cluster.model().ownedVips().isEmpty()
-                || reported.values().stream()
-                        .flatMap(links -> links.values().stream())
-                        .anyMatch(NodeLink::shared)
-                || cluster.model().pools().values().stream().anyMatch(pool -> pool.forwarding() != Forwarding.NAT);
+        return changed.isEmpty() ? Optional.empty() : Optional.of(new Command.SetNodeLinks(changed));
     }
 }

@@ -6,7 +6,6 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VipGroup;
 import io.quorumlb.consensus.ownership.VipAssignment;
 import io.quorumlb.consensus.ownership.VipOwner;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.node.core.forwarding.VipWithdrawal;
 import io.quorumlb.node.core.memo.CheckTimer;
@@ -84,7 +83,7 @@ public final class VipFailover {
 
     public static void tick(StepContext step) {
         VipFailoverState state = step.gateways().vipFailover();
-        if (!Proposals.leads(step) || !step.log().cluster().supports(Feature.VIP_OWNERSHIP)) {
+        if (!Proposals.leads(step)) {
             if (!state.unanswered().isEmpty() || state.proposedFrom().isPresent()) {
                 update(step, VipFailoverState.initial(step.now));
             }

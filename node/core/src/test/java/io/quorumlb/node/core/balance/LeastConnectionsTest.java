@@ -272,29 +272,27 @@ class LeastConnectionsTest {
     }
 
     @Test
-    void noMemberIsSkippedBesideOlderNodes() {
-        assertEquals(Map.of(1, 1), firstPercents(loads(0, 1), 2, 1));
-        assertEquals(Map.of(1, 0), firstPercents(loads(0, 1), 2, 0));
+    void memberWithAllTheLoadIsSkipped() {
+        assertEquals(Map.of(1, 0), firstPercents(loads(0, 1), 2));
     }
 
     @Test
     void longWaitForAGenerationMakesTheCorrectionMilder() {
-        int prompt = firstPercents(loads(0, 133, 133, 133), 2, 0).getOrDefault(1, 100);
-        int queued = firstPercents(loads(0, 133, 133, 133), 20, 0).getOrDefault(1, 100);
+        int prompt = firstPercents(loads(0, 133, 133, 133), 2).getOrDefault(1, 100);
+        int queued = firstPercents(loads(0, 133, 133, 133), 20).getOrDefault(1, 100);
         assertTrue(prompt < 40 && queued > 70, () -> prompt + " and " + queued);
     }
 
-    private static Map<Integer, Integer> firstPercents(List<MemberLoad> members, double delaySeconds, int percentMin) {
+    private static Map<Integer, Integer> firstPercents(List<MemberLoad> members, double delaySeconds) {
         TrafficEstimate estimate =
                 TrafficEstimator.step(TrafficEstimator.step(TrafficEstimate.INITIAL, members), members);
-        var conditions = new LeastConnections.Conditions(delaySeconds, 60, percentMin);
+        var conditions = new LeastConnections.Conditions(delaySeconds, 60);
         return LeastConnections.adjust(estimate, members, _ -> false, LoadWeights.NONE, conditions)
                 .percents();
     }
 
     private static LoadWeights adjust(TrafficEstimate estimate, List<MemberLoad> members, LoadWeights committed) {
-        return LeastConnections.adjust(
-                estimate, members, _ -> false, committed, new LeastConnections.Conditions(2, 1, 0));
+        return LeastConnections.adjust(estimate, members, _ -> false, committed, new LeastConnections.Conditions(2, 1));
     }
 
     private static List<MemberLoad> loads(int... counts) {

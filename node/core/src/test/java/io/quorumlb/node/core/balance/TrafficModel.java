@@ -208,7 +208,7 @@ final class TrafficModel {
 
     private void adjust() {
         var conditions =
-                new LeastConnections.Conditions(DELAY_SECONDS, (tick - adjustedAt) / (double) TICKS_PER_SECOND, 0);
+                new LeastConnections.Conditions(DELAY_SECONDS, (tick - adjustedAt) / (double) TICKS_PER_SECOND);
         LoadWeights next = balancer == Balancer.HASH
                 ? new LoadWeights(committed.percents(), MemberLoad.fullOf(loads(), committed))
                 : LeastConnections.adjust(estimate, loads(), _ -> false, committed, conditions);

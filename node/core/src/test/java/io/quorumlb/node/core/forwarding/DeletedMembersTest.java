@@ -125,7 +125,7 @@ class DeletedMembersTest {
 
     @Test
     void firstOfTwoConflictingDeletedMembersStays() {
-        listener("api", "api", "10.99.0.20", Traffic.port(Protocol.TCP, 80));
+        listener("api", "api", "10.99.0.20", new Traffic.Everything());
         var pools = List.of(
                 pool(ClusterFixture.WEB, member(91, "10.20.0.9:8080")), pool(API, member(92, "10.20.0.9:8080")));
         assertEquals(List.of(91), ids(withoutConflicts(log.state(), pools)));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
+import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.node.core.ClusterFixture;
@@ -43,8 +44,8 @@ class ProposalsTest {
 
     private static final MonotonicTime START = new MonotonicTime(0);
 
-    private StepContext step =
-            new StepContext(NodeState.initial(ClusterFixture.settings(ClusterFixture.N1, 1), START), START);
+    private StepContext step = new StepContext(
+            NodeState.initial(ClusterFixture.settings(ClusterFixture.N1, 1), TestStates.latest(), START), START);
 
     @BeforeEach
     void becomeLeader() {

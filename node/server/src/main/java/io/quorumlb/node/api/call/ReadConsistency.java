@@ -157,7 +157,7 @@ public final class ReadConsistency {
      * reported more before its restart.
      */
     private boolean isCatchingUp(NodeState state) {
-        return !state.log().caughtUp()
+        return !state.log().isCurrent()
                 && (!state.log().isLeaderless() || state.cluster().revision() < reportedBeforeStart);
     }
 

@@ -5,7 +5,6 @@ import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.wire.NodesCodec;
 import io.quorumlb.consensus.wire.WireEnums;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.api.request.MemberCommands;
 import io.quorumlb.node.api.request.NodeNames;
 import io.quorumlb.node.core.leader.FeatureLevelUpgrade;
@@ -49,10 +48,8 @@ public final class ClusterStatusHandler {
                 .setFeatureLevel(state.cluster().featureLevel())
                 .setRedundancy(redundancy(state, now))
                 .setFailoverTimeMillis(state.cluster().failoverTime().millis())
-                .setFeatureLevelHeldBy(FeatureLevelUpgrade.heldBy(state, now));
-        if (state.cluster().supports(Feature.PROVISIONAL_TAKEOVER)) {
-            response.setProvisionalTakeover(state.cluster().allowsProvisionalTakeover());
-        }
+                .setFeatureLevelHeldBy(FeatureLevelUpgrade.heldBy(state, now))
+                .setProvisionalTakeover(state.cluster().allowsProvisionalTakeover());
         QuorumFindings.loss(state, now).ifPresent(response::setQuorumLoss);
         WitnessWarnings.missing(state.settings()).ifPresent(response::addWarnings);
         response.addAllVips(VipListing.all(state, now));

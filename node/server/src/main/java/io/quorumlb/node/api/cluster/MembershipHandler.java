@@ -8,7 +8,6 @@ import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.consensus.model.VotingRole;
 import io.quorumlb.consensus.wire.NodesCodec;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.Ipv4Address;
 import io.quorumlb.node.api.error.ApiErrors;
@@ -60,7 +59,7 @@ public final class MembershipHandler {
                 address(request.getAddress()),
                 role(request.getRole(), VotingRole.JOINING),
                 "",
-                newEnrollment(state, random),
+                Enrollment.of(random.nextLong()),
                 request.getWitness());
         Optional<ClusterNode> expected = Optional.ofNullable(
                         state.cluster().nodes().members().get(added.id()))
@@ -98,29 +97,13 @@ public final class MembershipHandler {
         IpAddress address = request.getAddress().isEmpty() ? node.address() : address(request.getAddress());
         VotingRole role = node.role() == VotingRole.NON_VOTER ? VotingRole.NON_VOTER : VotingRole.JOINING;
         boolean moves = !address.equals(node.address());
-        if (moves && !node.isAwaited() && !state.cluster().supports(Feature.ENROLLMENTS)) {
-            throw ApiErrors.rejected(new Outcome.Rejected(
-                    Outcome.Cause.LIMIT,
-                    "address",
-                    ("moving node %1$s to %2$s needs feature level %3$d, the cluster is at %4$d: upgrade all nodes first. If %1$s is lost,"
-                                    + " run 'lbctl node remove %1$s', upgrade the others, then run 'lbctl node add %1$s --address %2$s'")
-                            .formatted(
-                                    node.id(),
-                                    address,
-                                    Feature.ENROLLMENTS.level(),
-                                    state.cluster().featureLevel())));
-        }
         if (moves) {
             requireNoDirectMember(state, node);
         }
         boolean repeated = node.isAwaited() && !moves && !node.enrollment().isNone();
-        Enrollment enrollment = repeated ? node.enrollment() : newEnrollment(state, random);
+        Enrollment enrollment = repeated ? node.enrollment() : Enrollment.of(random.nextLong());
         return new Command.SetNode(
                 Optional.of(node), new ClusterNode(node.id(), address, role, "", enrollment, node.witness()));
-    }
-
-    private static Enrollment newEnrollment(NodeState state, RandomGenerator random) {
-        return state.cluster().supports(Feature.ENROLLMENTS) ? Enrollment.of(random.nextLong()) : Enrollment.NONE;
     }
 
     public static Command.RemoveNode of(RemoveNodeRequest request, NodeState state, MonotonicTime now) {

@@ -6,9 +6,7 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.ClusterNode;
-import io.quorumlb.consensus.model.Maintenance;
 import io.quorumlb.consensus.model.NodeId;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.write.WriteExecutor;
 import io.quorumlb.node.core.departure.Departure;
@@ -19,7 +17,6 @@ import io.quorumlb.node.state.StateWatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -67,16 +64,6 @@ public record RemovalHandler(StateWatch watch, WriteExecutor writes, MoveGate ga
             });
         }
         Departure departure = progress(state, node);
-        if (write instanceof Command.SetNode
-                && !writes.isDryRun()
-                && !state.cluster().supports(Feature.CONFIRMED_DEPARTURES)
-                && state.cluster()
-                        .nodes()
-                        .maintenance(node)
-                        .filter(Maintenance::precedesRemoval)
-                        .isPresent()) {
-            writes.prepare(new Command.SetMaintenance(node, Command.Service.IN, "", by, new TreeSet<>(), 0));
-        }
         boolean sameHost =
                 write instanceof Command.SetNode set && set.after().address().equals(member.address());
         return switch (departure.phase()) {

@@ -36,7 +36,7 @@ final class ChangeMembersHandler {
                 continue;
             }
             MemberTimers pending = context.cluster().timers().of(target.member().id());
-            // A timer command needs feature level 2 in a batch, so it is used only where it has an effect.
+            // A timer command is used only where it has an effect.
             switch (command(request, target.pool().name(), target.member().name())) {
                 case Command.DrainMember drain
                 when drain.deleteAfterMillis().isEmpty()

@@ -9,7 +9,6 @@ import io.quorumlb.consensus.model.FollowedPool;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Pool;
 import io.quorumlb.consensus.pool.Health;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.api.request.MemberLabels;
 import io.quorumlb.node.api.write.WarningList;
 import java.util.ArrayList;
@@ -69,13 +68,6 @@ final class DepartingChanges {
             return;
         }
         paths.add(path);
-        if (!cluster.supports(Feature.OUTGOING_MEMBER_CONTROL)) {
-            warnings.add(
-                    "the outgoing member %s is unchanged, because that needs feature level "
-                            + Feature.OUTGOING_MEMBER_CONTROL.level() + ": upgrade all nodes",
-                    path);
-            return;
-        }
         switch (action) {
             case Command.DrainMember _ -> edits.add(Command.setMemberAdmin(pool, reference, AdminState.DRAINED));
             case Command.HoldMember hold ->

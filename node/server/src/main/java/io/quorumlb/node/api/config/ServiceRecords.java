@@ -3,7 +3,6 @@ package io.quorumlb.node.api.config;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.Model;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.proto.v1.ApplyRequest;
 import io.quorumlb.proto.v1.Listener;
@@ -50,7 +49,7 @@ final class ServiceRecords {
                         && takesList(pool.getName(), list, existing))
                 .toList());
         boolean recorded = current.map(site -> site.getPools(0).hasService()).orElse(true);
-        if (!pool.hasService() && !(cluster.supports(Feature.SERVICE_RECORDS) && (recorded || grows))) {
+        if (!pool.hasService() && !recorded && !grows) {
             return pool;
         }
         return pool.toBuilder()

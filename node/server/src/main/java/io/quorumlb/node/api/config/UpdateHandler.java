@@ -1,17 +1,14 @@
 package io.quorumlb.node.api.config;
 
-import com.google.protobuf.Message;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.field.MemberFields;
 import io.quorumlb.consensus.field.Patch;
 import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.ObjectRef;
-import io.quorumlb.consensus.model.ConfigObject;
 import io.quorumlb.consensus.model.Member;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.Pool;
-import io.quorumlb.consensus.wire.FeatureLevels;
 import io.quorumlb.consensus.wire.MemberCodec;
 import io.quorumlb.consensus.wire.ModelCodec;
 import io.quorumlb.consensus.wire.PoolCodec;
@@ -56,15 +53,13 @@ final class UpdateHandler {
         merged.setMonitor(new ServiceTargets(model).store(pool.name(), monitor));
         var update = new Command.UpdatePool(
                 pool.name(), validatedMerge("pool", () -> PoolCodec.patch(merged, mask.wholeFields())));
-        ConfigChange change = context.simulate(command(context, update, update.split()));
+        ConfigChange change = context.simulate(update);
         List<ObjectChange> objects = change.objects();
-        return plan(
-                change,
-                pool,
-                UpdatePoolResponse.newBuilder()
+        return change.plan(UpdatePoolResponse.newBuilder()
                         .addAllChanges(objects)
                         .addAllPools(change.pools(objects))
-                        .addAllWarnings(change.warnings()));
+                        .addAllWarnings(change.warnings()))
+                .validWhileUnchanged(pool);
     }
 
     static WritePlan plan(UpdateMemberRequest request, PlanContext context) {
@@ -90,15 +85,13 @@ final class UpdateHandler {
         mask.mergeInto(merged);
         Patch<Member> patch = validatedMerge("member", () -> MemberCodec.patch(merged, mask.wholeFields()));
         var update = new Command.UpdateMember(pool.name(), member.name(), patch);
-        ConfigChange change = context.simulate(command(context, update, update.split()));
+        ConfigChange change = context.simulate(update);
         List<ObjectChange> objects = change.objects();
-        return plan(
-                change,
-                member,
-                UpdateMemberResponse.newBuilder()
+        return change.plan(UpdateMemberResponse.newBuilder()
                         .addAllChanges(objects)
                         .addAllPools(change.pools(objects))
-                        .addAllWarnings(change.warnings()));
+                        .addAllWarnings(change.warnings()))
+                .validWhileUnchanged(member);
     }
 
     /** Validates a merged object, whose other fields may have changed since this node's state. */
@@ -108,25 +101,5 @@ final class UpdateHandler {
         } catch (StatusRuntimeException rejection) {
             throw new StateRejection(rejection);
         }
-    }
-
-    private static WritePlan plan(ConfigChange change, ConfigObject target, Message.Builder response) {
-        WritePlan plan = change.plan(response);
-        return change.command() instanceof Command.Batch ? plan : plan.validWhileUnchanged(target);
-    }
-
-    /**
-     * Chooses the command for an update.
-     *
-     * @param parts the same change as single-field edits, which older feature levels can express
-     */
-    private static Command command(PlanContext context, Command update, List<Command.Edit> parts) {
-        if (parts.size() == 1) {
-            return parts.getFirst();
-        }
-        boolean tooNew = FeatureLevels.unmetLevel(update, context.cluster().featureLevel())
-                .isPresent();
-        // A batch cannot carry an object precondition, so such a request has to wait for the upgrade.
-        return tooNew && context.origin().expectedObjectRevision().isEmpty() ? new Command.Batch(parts) : update;
     }
 }

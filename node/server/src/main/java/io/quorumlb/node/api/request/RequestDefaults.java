@@ -2,7 +2,6 @@ package io.quorumlb.node.api.request;
 
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.wire.WireEnums;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.proto.v1.HealthMonitor;
 import io.quorumlb.proto.v1.Listener;
 import io.quorumlb.proto.v1.MonitorType;
@@ -41,11 +40,10 @@ public final class RequestDefaults {
         if (pool.getOnFailure() != OnFailure.ON_FAILURE_UNSPECIFIED) {
             return;
         }
-        boolean drains = !pool.getSinglePrimary() && cluster.supports(Feature.CONNECTION_RETENTION);
         pool.setOnFailure(cluster.model()
                 .pool(pool.getName())
                 .map(stored -> WireEnums.ON_FAILURE.toWire(stored.onFailure()))
-                .orElse(drains ? OnFailure.ON_FAILURE_DRAIN : OnFailure.ON_FAILURE_RESET));
+                .orElse(pool.getSinglePrimary() ? OnFailure.ON_FAILURE_RESET : OnFailure.ON_FAILURE_DRAIN));
     }
 
     /** Returns the monitor with its defaults; the default timeout never exceeds the interval. */

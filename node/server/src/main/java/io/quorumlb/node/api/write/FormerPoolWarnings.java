@@ -16,9 +16,6 @@ final class FormerPoolWarnings {
 
     /** Returns one message per listener and pool. A change of the forwarding mode has its own warning. */
     static List<String> between(ClusterState before, ClusterState after) {
-        if (before.connectionTag().isEmpty()) {
-            return List.of();
-        }
         SortedSet<Integer> changed = new TreeSet<>(
                 after.model().listeners().changedSince(before.model().listeners()));
         changed.addAll(

@@ -6,7 +6,6 @@ import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.StoredResponse;
 import io.quorumlb.consensus.machine.state.ClusterState;
-import io.quorumlb.feature.Feature;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,9 +18,6 @@ final class WriteEntries {
     /** Returns the entry of a plan, with its precondition, its audit details and the response for retries. */
     static Command.Requested of(ClusterState cluster, WritePlan plan, Origin origin) {
         Origin expecting = plan.withPrecondition(origin);
-        if (!cluster.supports(Feature.WRITE_DETAILS)) {
-            return new Command.Requested(withAuditDetails(expecting, plan.object(), List.of()), plan.command());
-        }
         Optional<StoredResponse> response = plan.response()
                 .filter(message -> message.getSerializedSize() <= StoredResponse.BYTES_MAX)
                 .map(message -> new StoredResponse(message.toByteArray()));

@@ -8,7 +8,6 @@ import io.quorumlb.consensus.machine.command.Origin;
 import io.quorumlb.consensus.machine.command.Outcome;
 import io.quorumlb.consensus.model.RequestId;
 import io.quorumlb.consensus.wire.OriginCodec;
-import io.quorumlb.feature.Feature;
 import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.error.ApiErrors;
 import io.quorumlb.node.api.request.Commands;
@@ -54,6 +53,7 @@ public final class WriteExecutor {
     /** Plans and checks a request like {@link #execute}, without committing it. */
     public <Q extends Message> Planned dryRun(WriteMethod<Q, ?> method, Q request, Planner<Q> planner)
             throws InterruptedException {
+        writes.awaitFloor();
         WriteOptions options = method.options(request);
         // A dry run is never a retry, whatever request ID it has.
         Origin origin = Commands.origin(options, "")
@@ -71,6 +71,7 @@ public final class WriteExecutor {
     /** Commits a request, unless an earlier attempt did, and returns its response. {@link WriteCall} has the steps. */
     public <Q extends Message, A> A execute(WriteMethod<Q, A> method, Q request, Planner<Q> planner)
             throws InterruptedException {
+        writes.awaitFloor();
         try (PlanningTurns.Attempts attempts = turns.start()) {
             var call = new WriteCall<>(new WriteCall.Node(watch, reads, writes, addresses), method, request, attempts);
             Optional<A> response;
@@ -91,10 +92,9 @@ public final class WriteExecutor {
         Origin origin =
                 Commands.origin(WriteOptions.getDefaultInstance(), OriginCodec.content(WriteEntries.EMPTY_BATCH));
         if (origin.author().isPresent()) {
-            List<AuditChange> changes =
-                    watch.current().cluster().supports(Feature.WRITE_DETAILS) ? List.of(change) : List.of();
+            writes.awaitFloor();
             if (writes.propose(new Command.Requested(
-                            WriteEntries.withAuditDetails(origin, "", changes), WriteEntries.EMPTY_BATCH))
+                            WriteEntries.withAuditDetails(origin, "", List.of(change)), WriteEntries.EMPTY_BATCH))
                     instanceof Outcome.Rejected rejection) {
                 throw ApiErrors.rejected(rejection);
             }

@@ -5,6 +5,8 @@ import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.log.ProposeOutcome;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.machine.state.ClusterState;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.api.call.ReadConsistency;
 import io.quorumlb.node.api.error.ApiErrors;
@@ -45,6 +47,28 @@ public final class WriteProposer {
         this.routes = routes;
         this.reads = reads;
         this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Waits until this node's state {@linkplain ClusterState#meetsFloor meets the floor}. No write is planned before that.
+     *
+     * @throws io.grpc.StatusRuntimeException if that takes too long
+     */
+    void awaitFloor() throws InterruptedException {
+        if (watch.await(
+                state -> state.cluster().meetsFloor(), Duration.ofNanos(retryDeadline() - nanoTime.getAsLong()))) {
+            return;
+        }
+        NodeState state = watch.current();
+        if (state.leader().isEmpty()) {
+            throw ApiErrors.noLeader(noLeaderMessage());
+        }
+        var floor = new ProposeOutcome.TooNew(
+                FeatureLevel.PREVIOUS_RELEASE, state.cluster().featureLevel());
+        String blockers = FeatureLevelUpgrade.blockers(state, floor.needed(), new MonotonicTime(nanoTime.getAsLong()));
+        throw state.log().isCurrent() && !blockers.isEmpty()
+                ? ApiErrors.tooNew(floor, blockers)
+                : ApiErrors.notCaughtUp();
     }
 
     /**

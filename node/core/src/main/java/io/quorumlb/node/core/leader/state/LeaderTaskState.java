@@ -21,7 +21,6 @@ import java.util.TreeSet;
  * @param nextTransferAt the earliest time of the next leadership transfer
  * @param stepDowns the attempts to step down because of a fault
  * @param noneServingSince the time since which no node in service announces; empty while one does
- * @param nextFeatureLevelCheck the next check for a higher feature level
  * @param nextUpgradeCheck the next check of pool upgrades
  * @param nextHandoverCheck the next check of connection handovers
  * @param dnsNames the state of the pools' DNS names, by pool ID
@@ -40,7 +39,6 @@ public record LeaderTaskState(
         MonotonicTime nextTransferAt,
         StepDowns stepDowns,
         Optional<MonotonicTime> noneServingSince,
-        MonotonicTime nextFeatureLevelCheck,
         MonotonicTime nextUpgradeCheck,
         MonotonicTime nextHandoverCheck,
         IdMap<NameWatch> dnsNames,
@@ -81,7 +79,6 @@ public record LeaderTaskState(
                 now,
                 StepDowns.none(now),
                 Optional.empty(),
-                now,
                 now,
                 now,
                 IdMap.empty(),

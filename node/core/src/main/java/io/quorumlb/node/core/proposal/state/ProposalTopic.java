@@ -53,11 +53,8 @@ public enum ProposalTopic {
     /** The owners of VIPs, and the links of the nodes that may own them. */
     VIP_OWNERSHIP(new UntilResult(ofSeconds(2))),
 
-    /** A higher feature level. */
+    /** A higher feature level, by level; the connection tag has the key 0. */
     FEATURE_LEVEL(new Interval(ofMillis(500))),
-
-    /** The tag that turns the replicated connection table on. */
-    CONNECTION_TAG(new Interval(ofMillis(500))),
 
     /** The ports on which the nodes listen. */
     CLUSTER_PORTS(new Interval(ofMillis(500))),

@@ -121,8 +121,19 @@ public record LogState(
         return isLeaderless() && now.since(leadershipSince).compareTo(FROZEN_AFTER) > 0;
     }
 
+    /** Returns true if the node may act on its state: that is current, and {@linkplain ClusterState#meetsFloor meets the floor}. */
     public boolean caughtUp() {
+        return isCurrent() && cluster.meetsFloor();
+    }
+
+    /** Returns true if a read barrier has passed since the node's start or last pause. */
+    public boolean isCurrent() {
         return barrier == Barrier.PASSED;
+    }
+
+    /** Returns true if this node was elected, and its state is current. */
+    public boolean leadsCurrentLog() {
+        return leadership instanceof Leadership.Leading && isCurrent();
     }
 
     /**
