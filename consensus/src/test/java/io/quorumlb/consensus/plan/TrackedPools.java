@@ -33,7 +33,6 @@ final class TrackedPools {
         web = PoolFixture.up(members);
         web.guards(new PoolGuards(100, 100, 0, PoolGuards.Flapping.DEFAULT, Duration.ZERO, Duration.ZERO));
         listen("www", "web", Protocol.TCP, 80);
-        web.apply(new Command.SetConnectionTag(0x1234));
     }
 
     ClusterState state() {

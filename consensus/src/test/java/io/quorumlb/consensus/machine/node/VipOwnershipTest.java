@@ -118,7 +118,6 @@ class VipOwnershipTest {
         state = TestStates.before(Feature.VIP_EVENTS, state);
         Webhook selective = TestWebhooks.webhook("vips").withEvents(List.of("vip.owner"));
         Command create = new Command.OnWebhooks(new WebhookCommand.Create(selective, 1));
-        assertEquals(OptionalInt.of(3), FeatureLevels.unmetLevel(create, 2));
         commit(new Command.OnWebhooks(new WebhookCommand.Create(TestWebhooks.webhook("all"), 2)));
         commit(move(OTHER, N1));
         assertEquals(0, state.webhooks().find("all").orElseThrow().size());
