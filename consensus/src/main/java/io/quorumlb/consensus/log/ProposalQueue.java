@@ -153,10 +153,6 @@ public final class ProposalQueue<T> {
             }
         }
 
-        void append(List<Proposal<T>> group) {
-            var _ = submit(group).thenAccept(outcomes -> finish(group, outcomes));
-        }
-
         /** A failure must not leave the lane busy for ever. */
         private CompletableFuture<List<ProposeOutcome>> submit(List<Proposal<T>> group) {
             return CompletableFuture.completedFuture(

@@ -19,6 +19,10 @@ public final class FeatureLevel {
             "rolling upgrades from releases before 1.3.0 are unsupported and can break connections:"
                     + " stop the controllers of the older nodes and upgrade them now, or install 1.3.0 on every node first";
 
+    /** Why a node without a quorum cannot serve data from below the floor, as a predicate with the next step. */
+    public static final String UNCONVERTED =
+            "has data of an older release, which only a quorum can convert: start the other nodes, or use 'lbnode recover'";
+
     private FeatureLevel() {}
 
     /** Returns the highest level that this version supports. */

@@ -86,7 +86,8 @@ class SlotHandoversTest {
         assertInstanceOf(
                 Outcome.Rejected.class, StateMachine.apply(web.state, again).outcome());
         assertEquals(OptionalInt.of(2), FeatureLevels.unmetLevel(again, 1));
-        ClusterState tagged = StateMachine.apply(TestStates.latest().withHandovers(Handovers.NONE), again).state();
+        ClusterState tagged = StateMachine.apply(TestStates.latest().withHandovers(Handovers.NONE), again)
+                .state();
         assertEquals(OptionalLong.of(77_777), tagged.connectionTag());
         assertFalse((again + " " + tagged).contains("77777"));
     }

@@ -428,8 +428,7 @@ public record ClusterState(
      * older data lack them until the leader's first entries, and no node acts on such a state.
      */
     public boolean meetsFloor() {
-        return featureLevel() >= FeatureLevel.PREVIOUS_RELEASE
-                && connectionTag().isPresent();
+        return !FeatureLevel.isTooOld(featureLevel()) && connectionTag().isPresent();
     }
 
     /**

@@ -8,16 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.machine.TestStates;
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.consensus.machine.command.Command.Service;
 import io.quorumlb.consensus.machine.state.ClusterState;
 import io.quorumlb.consensus.model.FeatureLevel;
+import io.quorumlb.consensus.pool.Handovers;
 import io.quorumlb.consensus.wire.SnapshotCodec;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
 import io.quorumlb.node.core.network.state.InterfaceAddress;
 import io.quorumlb.node.core.network.state.NetworkView;
+import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.proto.v1.ClusterSnapshot;
 import io.quorumlb.testing.Repository;
 import java.io.IOException;
@@ -27,6 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -109,5 +114,23 @@ class StopAllUpgradeTest {
         cluster.until(() -> cluster.verified(digest(), N1, N2, N3), LIMIT);
         assertEquals(stored.model().listeners(), state().model().listeners());
         assertTrue(state().model().pools().keySet().stream().allMatch(state()::usesConnectionTable));
+    }
+
+    @Test
+    void loneNodeLeavesItsSwitchAloneBelowTheFloor() {
+        ClusterFixture.configure(cluster.log);
+        cluster.log.elect(N1);
+        cluster.until(() -> cluster.verified(ClusterFixture.FOUR_UP, N1, N2, N3), LIMIT);
+        cluster.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.SOURCE_NAT)));
+        cluster.run(Duration.ofSeconds(5));
+        cluster.log.loseLeader();
+        cluster.log.load(state().withFeatureLevel(1).withHandovers(Handovers.NONE));
+        cluster.node(N2).frozen = true;
+        cluster.node(N3).frozen = true;
+        cluster.restartControllers(N1);
+
+        cluster.run(Duration.ofMinutes(1));
+
+        assertEquals(List.of(), cluster.node(N1).wanted(NodeEffect.ChangeSwitch.class));
     }
 }

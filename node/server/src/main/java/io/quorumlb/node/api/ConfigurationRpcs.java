@@ -53,7 +53,7 @@ record ConfigurationRpcs(RpcRegistry rpcs, StateWatch watch, ConfigPlanner confi
                             .formatted(request.getSecretsValue()));
         }
         NodeState state = watch.current();
-        if (!state.log().caughtUp() && !state.log().isLeaderless()) {
+        if (!state.log().isCurrent() && !state.log().isLeaderless()) {
             throw ApiErrors.notCaughtUp();
         }
         String caveat = state.log().isLeaderless()

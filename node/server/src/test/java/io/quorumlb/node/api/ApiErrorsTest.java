@@ -146,9 +146,7 @@ class ApiErrorsTest {
                     Code.FAILED_PRECONDITION,
                     () -> old.api().withDeadlineAfter(Duration.ofSeconds(2)).createPool(SampleRequests.POOL));
 
-            assertTrue(rejection
-                    .getStatus()
-                    .getDescription()
+            assertTrue(String.valueOf(rejection.getStatus().getDescription())
                     .startsWith("needs feature level 6, the cluster is at 5: node n1 "));
             assertEquals(List.of(), old.log.proposed());
         }

@@ -65,7 +65,9 @@ public final class PlannedStop {
         Departure departure = duties.progress();
         boolean last = step.settings().forwarders().stream().noneMatch(duties::isSuccessor)
                 && duties.leadership().isEmpty();
-        boolean frozen = step.log().frozen(step.now);
+        // No leader can move traffic below the floor either.
+        boolean frozen = step.log().frozen(step.now)
+                || (step.log().isCurrent() && !state.cluster().meetsFloor());
         boolean finished = departure.isOver() || last || frozen || step.now.reached(stop.deadline());
         ServiceReadiness.recordStop(
                 step, new StopState(stop.deadline(), step.now.plus(PERIOD), stop.checkId(), finished));

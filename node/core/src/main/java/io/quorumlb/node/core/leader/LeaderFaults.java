@@ -115,7 +115,7 @@ public final class LeaderFaults {
         } else if (unready && step.now.reached(past.unreadySince().orElseThrow().plus(BARRIER_MAX))) {
             return Optional.of(
                     step.log().isCurrent()
-                            ? "other nodes are too old for this version to lead them"
+                            ? "it cannot raise the feature level, because other nodes are too old or silent"
                             : "its read barrier has not passed for %d s".formatted(BARRIER_MAX.toSeconds()));
         }
         return step.log().health().disk() == DiskLatency.STUCK

@@ -89,7 +89,7 @@ public final class RaftLogFollower {
     }
 
     private static void logChanges(StepContext step, ClusterState old, ClusterState cluster) {
-        if (step.log().caughtUp()) {
+        if (step.log().isCurrent()) {
             EmptyPoolLog.logChanges(step, old, cluster);
             logServiceChanges(step, old, cluster);
             logMaintenance(step, old, cluster);

@@ -52,8 +52,10 @@ public final class NodeSourceNatRules {
                     .withSwitchLosses(datapath.outage().losses());
         }
         Optional<SourceNatRules> before = known.rules();
-        boolean frozen =
-                before.isEmpty() && !step.log().caughtUp() && step.log().frozen(step.now);
+        boolean frozen = before.isEmpty()
+                && !step.log().caughtUp()
+                && step.log().frozen(step.now)
+                && step.log().cluster().meetsFloor();
         var inputs = frozen
                 ? DecisionInputs.of(step.log().cluster(), step.network().view(), datapath.snapshot())
                 : DecisionInputs.of(step.log().cluster(), datapath.verified());

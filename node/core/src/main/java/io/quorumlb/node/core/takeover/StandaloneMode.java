@@ -1,5 +1,6 @@
 package io.quorumlb.node.core.takeover;
 
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.Model;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.core.departure.state.StopState;
@@ -137,6 +138,9 @@ public final class StandaloneMode {
         if (step.log().cluster().model().listeners().isEmpty()
                 || !step.settings().nodes().contains(self)) {
             return Optional.of("has nothing to serve");
+        }
+        if (!step.log().cluster().meetsFloor()) {
+            return Optional.of(FeatureLevel.UNCONVERTED);
         }
         if (!standalone.forced() && !step.log().cluster().allowsProvisionalTakeover()) {
             return Optional.of(TakeoverRules.whyOff(self));

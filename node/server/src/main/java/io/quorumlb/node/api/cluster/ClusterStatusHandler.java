@@ -48,8 +48,10 @@ public final class ClusterStatusHandler {
                 .setFeatureLevel(state.cluster().featureLevel())
                 .setRedundancy(redundancy(state, now))
                 .setFailoverTimeMillis(state.cluster().failoverTime().millis())
-                .setFeatureLevelHeldBy(FeatureLevelUpgrade.heldBy(state, now))
-                .setProvisionalTakeover(state.cluster().allowsProvisionalTakeover());
+                .setFeatureLevelHeldBy(FeatureLevelUpgrade.heldBy(state, now));
+        if (state.cluster().meetsFloor()) {
+            response.setProvisionalTakeover(state.cluster().allowsProvisionalTakeover());
+        }
         QuorumFindings.loss(state, now).ifPresent(response::setQuorumLoss);
         WitnessWarnings.missing(state.settings()).ifPresent(response::addWarnings);
         response.addAllVips(VipListing.all(state, now));

@@ -3,6 +3,7 @@ package io.quorumlb.node.api.cluster;
 import io.grpc.StatusRuntimeException;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.command.Outcome;
+import io.quorumlb.consensus.model.FeatureLevel;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.node.access.CallContext;
 import io.quorumlb.node.api.error.ApiErrors;
@@ -81,6 +82,9 @@ public final class ServeAloneHandler {
         if (state.cluster().revision() == 0) {
             throw rejected("node %s has no committed configuration: start the other nodes, or restore a backup"
                     .formatted(self));
+        }
+        if (!state.cluster().meetsFloor()) {
+            throw rejected("node %s %s".formatted(self, FeatureLevel.UNCONVERTED));
         }
     }
 
