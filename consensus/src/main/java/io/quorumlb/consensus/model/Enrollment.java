@@ -1,17 +1,14 @@
 package io.quorumlb.consensus.model;
 
-import io.quorumlb.feature.Feature;
-
 /**
  * Identifies one admission of a node: {@code node add} and {@code node replace} each commit a new one. The joining host
  * stamps it on the ID of its data directory, so the cluster can distinguish that host from any earlier one with the
  * same node ID.
  *
- * @param value 16 lower-case hex digits; empty for bootstrap nodes and for nodes admitted without {@link
- *     Feature#ENROLLMENTS}
+ * @param value 16 lower-case hex digits; empty for bootstrap nodes and for nodes that release 0.2 admitted
  */
 public record Enrollment(String value) {
-    /** The enrollment of bootstrap nodes and of nodes admitted without {@link Feature#ENROLLMENTS}. */
+    /** The enrollment of bootstrap nodes and of nodes that release 0.2 admitted. */
     public static final Enrollment NONE = new Enrollment("");
 
     private static final int DIGITS = 16;
