@@ -1,6 +1,7 @@
 package io.quorumlb.lbctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlb.node.setup.Distribution;
 import io.quorumlb.ovs.testbed.FlatHost;
@@ -12,9 +13,14 @@ import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A host on which {@code lbnode init} or {@code join} configures a real node. Its processes run in its network
@@ -206,5 +212,28 @@ final class InstalledHost implements AutoCloseable {
         stop();
         daemons.forEach(process -> process.destroyForcibly().onExit().join());
         ovs.ifPresent(PrivateSwitch::close);
+    }
+
+    /** Returns the command for the other hosts that {@code lbnode init} has printed. */
+    static String joinCommand(String output) {
+        return Pattern.compile("lbnode join \\S+/\\S+")
+                .matcher(output)
+                .results()
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(output))
+                .group();
+    }
+
+    /** The limit only ends a hang. */
+    static void await(List<InstalledHost> hosts, String what, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + Duration.ofMinutes(4).toNanos();
+        while (!condition.getAsBoolean()) {
+            assertTrue(
+                    System.nanoTime() < deadline,
+                    () -> hosts.stream()
+                            .map(InstalledHost::describe)
+                            .collect(Collectors.joining("\n", "gave up waiting for " + what + "\n", "")));
+            LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+        }
     }
 }

@@ -13,15 +13,12 @@ import io.quorumlb.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -86,7 +83,7 @@ class RoutedInstallTest {
         String init = documented("4. Start the first node", 1);
         install(n1, init);
         await("the first node", () -> n1.attempt("lbctl cluster status").out().contains("n1"));
-        String join = joinCommand(n1.configure(init));
+        String join = InstalledHost.joinCommand(n1.configure(init));
         assertEquals(documented("5. Join the other hosts", 1), join.replaceFirst("/.*", "/TOKEN"));
         install(hosts.get(1), join);
         install(hosts.get(2), join);
@@ -170,26 +167,8 @@ class RoutedInstallTest {
         host.start();
     }
 
-    private static String joinCommand(String output) {
-        return Pattern.compile("lbnode join \\S+/\\S+")
-                .matcher(output)
-                .results()
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(output))
-                .group();
-    }
-
-    /** The limit only ends a hang. */
     private void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofMinutes(4).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(
-                    System.nanoTime() < deadline,
-                    () -> hosts.stream()
-                            .map(InstalledHost::describe)
-                            .collect(Collectors.joining("\n", "gave up waiting for " + what + "\n", "")));
-            LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
-        }
+        InstalledHost.await(hosts, what, condition);
     }
 
     /** A busy host causes elections and passing findings, so each command may be repeated. */

@@ -14,14 +14,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -79,12 +76,12 @@ class TwoHostsTest {
         n1.configure(init);
         n1.start();
         await("the first node", () -> n1.attempt("lbctl cluster status").out().contains("n1"));
-        String join = joinCommand(n1.configure(init));
+        String join = InstalledHost.joinCommand(n1.configure(init));
         n2.configure(join);
         n2.start();
         // The two are a majority, and must still be able to invite the witness after its first token has expired.
         awaitOutput(n1, "lbctl cluster status -o json", "\"featureLevel\": [1-9]");
-        witness.configure(joinCommand(n1.configure(init)));
+        witness.configure(InstalledHost.joinCommand(n1.configure(init)));
         witness.start();
         awaitOutput(n1, "lbctl cluster status", "(?m)^" + CONVERGED);
         awaitOutput(n1, "lbctl segment list", "lan");
@@ -107,26 +104,8 @@ class TwoHostsTest {
                 .toList();
     }
 
-    private static String joinCommand(String output) {
-        return Pattern.compile("lbnode join \\S+/\\S+")
-                .matcher(output)
-                .results()
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(output))
-                .group();
-    }
-
-    /** The limit only ends a hang. */
     private void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofMinutes(4).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(
-                    System.nanoTime() < deadline,
-                    () -> hosts.stream()
-                            .map(InstalledHost::describe)
-                            .collect(Collectors.joining("\n", "gave up waiting for " + what + "\n", "")));
-            LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
-        }
+        InstalledHost.await(hosts, what, condition);
     }
 
     private void awaitOutput(InstalledHost host, String command, String expected) {
@@ -261,7 +240,7 @@ class TwoHostsTest {
         witness.erase();
         CommandResult added = n1.attempt("lbctl node add witness --address 10.8.0.5 --witness --ca " + n1.authority())
                 .endsWith(ExitCode.SUCCESS);
-        witness.configure(joinCommand(added.err()));
+        witness.configure(InstalledHost.joinCommand(added.err()));
         witness.start();
         awaitOutput(n1, "lbctl cluster status", "(?m)^" + CONVERGED);
         assertFalse(n1.attempt("lbctl status").out().contains("warning"));

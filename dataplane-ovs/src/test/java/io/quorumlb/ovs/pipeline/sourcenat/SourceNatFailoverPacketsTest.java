@@ -774,12 +774,12 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
     /** After a needless failover, the VIP can be back before the source address. */
     @Test
     void nodeSeesItsSynAckAlthoughAPeerHasAClosedCopyOfTheSamePorts() throws DatapathException {
-        serve(pool(1));
-        installWithOneSourcePort(intent(1, listeners(POOL), List.of(pool(1))));
+        serve(pool(2));
+        installWithOneSourcePort(intent(1, listeners(POOL), List.of(pool(2))));
         var sources = new TreeSet<>(List.of(FlatFixture.gateway(family, 1), FlatFixture.gateway(family, 2)));
         net.node(2)
                 .install(FlatFixture.withSegment(
-                        intent(2, listeners(POOL), List.of(pool(1))), segment -> segment.withGateways(sources)));
+                        intent(2, listeners(POOL), List.of(pool(2))), segment -> segment.withGateways(sources)));
         Connection first = connect(net.client(), 80);
         awaitCopied(first);
         net.client().reset(first.greeting());

@@ -46,7 +46,7 @@ class RemovalHandlerTest {
     private static final IpAddress VIP = IpAddress.parse("10.20.0.50");
     private static final NodeId N4 = new NodeId("n4");
 
-    private StandaloneCluster site = StandaloneCluster.serving();
+    private final StandaloneCluster site = StandaloneCluster.serving();
 
     RemovalHandlerTest() throws IOException, InterruptedException {
         addOwnerN4();
@@ -114,8 +114,7 @@ class RemovalHandlerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void resumedReplacementEndsOnlyItsOwnMaintenance(boolean own) throws InterruptedException {
-        addOwnerN4();
+    void resumedReplacementEndsOnlyItsOwnMaintenance(boolean own) {
         var _ = site.api()
                 .setNodeMaintenance(SetNodeMaintenanceRequest.newBuilder()
                         .setNode("n4")

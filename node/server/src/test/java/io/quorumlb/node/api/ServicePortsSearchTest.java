@@ -136,8 +136,8 @@ class ServicePortsSearchTest {
                         .setDisplay(StatusText.newBuilder()
                                 .setText("degraded")
                                 .setSeverity(StatusSeverity.STATUS_SEVERITY_WARNING))
-                        .addReasons("shop: a: silent, seen by 1 of 1 nodes")
-                        .addReasons("www: be1: silent, seen by 1 of 1 nodes")
+                        .addReasons("shop: a: silent, seen by 1 of 1 nodes, keeps its connections")
+                        .addReasons("www: be1: silent, seen by 1 of 1 nodes, keeps its connections")
                         .build()),
                 search("", "").getCausesList());
     }

@@ -127,7 +127,7 @@ class WebUiFaultsTest extends WebUiFixture {
     }
 
     @Test
-    void outgoingServerHasARowUntilItMayBeSwitchedOff() throws IOException {
+    void outgoingServerHasARowWhileItMayHaveConnections() throws IOException {
         createShop();
         open("/");
         browser.await("#headline", "2 of 2 services serving");
@@ -152,7 +152,7 @@ class WebUiFaultsTest extends WebUiFixture {
         browser.await(
                 "#members", "switch it off after 'lbctl member drain shop/10.20.0.13:8081 --wait gone'.*443 deleted");
         node.silentMember = "";
-        browser.await("#members-status", "0 members match");
+        browser.await("#shares", "b \\(deleted\\)\\s+0\\.0 %");
         browser.await("#changes", "eligible on ports 80, 443 · b at [0-9.:]+ replaced");
     }
 

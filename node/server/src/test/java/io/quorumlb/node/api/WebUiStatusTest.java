@@ -57,7 +57,9 @@ class WebUiStatusTest extends WebUiFixture {
         browser.await("#headline", "1 of 1 service degraded");
         browser.await("#problems", "degraded\\s+www\\s+be1: silent, seen by 1 of 1 nodes");
         browser.await("#services", "www.*degraded.*1/2");
-        browser.await("#members", "web/be1\\s+down for \\d+ s\\s+silent\\s+10.20.0.2:8080\\s+down n1");
+        browser.await(
+                "#members",
+                "web/be1\\s+keeps its connections\\s+down for \\d+ s\\s+silent\\s+10.20.0.2:8080\\s+down n1");
         browser.await("#changes", "cluster\\s+pool web: 1 of 2 members eligible · be1 down");
         run("await page.click('#problems a');");
         browser.await("#slots-change", "moved 1\\d\\d of 256 slots \\(shaded cells\\): be1 down");

@@ -122,7 +122,9 @@ final class FaultyClusters {
 
     /** A host outside the cluster answers for the VIP that n3 owns. */
     SortedMap<NodeId, Supplier<String>> vipConflict() {
-        SimCluster cluster = new OwnedVipCluster().sim;
+        var owned = new OwnedVipCluster();
+        owned.resolveMembers(ClusterFixture.N3);
+        SimCluster cluster = owned.sim;
         cluster.node(ClusterFixture.N3)
                 .hosts
                 .put(OwnedVipCluster.OF_N3, List.of(MacAddress.parse("02:00:00:00:77:01")));
@@ -144,7 +146,8 @@ final class FaultyClusters {
         var drain = Command.setMemberAdmin("web", "be1", AdminState.DRAINED);
         cluster.log.cutOff.add(ClusterFixture.N3);
         cluster.log.operator(drain);
-        cluster.run(Duration.ofSeconds(1));
+        // The change waits for n3 to track its slots.
+        cluster.run(Duration.ofSeconds(3));
         PoolGeneration committed =
                 cluster.log.state().generation(ClusterFixture.WEB).orElseThrow();
         ClusterState drained = StateMachine.apply(before, drain).state();
@@ -157,7 +160,7 @@ final class FaultyClusters {
                 "without be4, too");
         cluster.node(ClusterFixture.N3)
                 .deliver(new NodeEvent.LogAdvanced(
-                        cluster.node(ClusterFixture.N3).state().appliedIndex() + 2,
+                        cluster.node(ClusterFixture.N1).state().appliedIndex(),
                         StateMachine.apply(drained, other).state()));
         return seen(cluster);
     }
