@@ -46,7 +46,11 @@ class FailoverTimeTest {
         }
 
         Run(ClusterLayout layout, long seed, int failoverMillis) {
-            cluster = new ScriptedCluster(layout.settings(seed));
+            this(layout, layout.settings(seed), failoverMillis);
+        }
+
+        Run(ClusterLayout layout, WorldSettings settings, int failoverMillis) {
+            cluster = new ScriptedCluster(settings);
             world = cluster.world;
             cluster.commit(new Command.SetFailoverTime(FailoverTime.ofMillis(failoverMillis)));
             owner = new FaultInjector(cluster, layout).node(NodeRole.OWNER);
@@ -108,7 +112,7 @@ class FailoverTimeTest {
         }
     }
 
-    /** The limits are the longest times under traffic. In the layout FLAT, the owner leads. */
+    /** The limits are the longest times under traffic, on a host that runs its timers on time. In the layout FLAT, the owner leads. */
     @ParameterizedTest
     @CsvSource(textBlock = """
             600, FLAT_APART, ,             host-lost,    650
@@ -125,7 +129,7 @@ class FailoverTimeTest {
             """)
     void theFailoverTimeLimitsTheOutage(int millis, ClusterLayout layout, String ofStandby, String fault, int limit) {
         for (int phase = 0; phase < 1_000; phase += 270) {
-            var run = new Run(layout, 1, millis);
+            var run = new Run(layout, layout.settings(1).withTick(Duration.ofMillis(10)), millis);
             var clients = new SteadyClients(run.world);
             clients.open(8);
             if (ofStandby != null) {

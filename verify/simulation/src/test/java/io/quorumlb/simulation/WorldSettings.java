@@ -80,6 +80,10 @@ record WorldSettings(
         return new WorldSettings(seed, nodes, voters, traits, other, monitor, guards, tick);
     }
 
+    WorldSettings withTick(Duration other) {
+        return new WorldSettings(seed, nodes, voters, traits, network, monitor, guards, other);
+    }
+
     boolean has(Trait trait) {
         return traits.contains(trait);
     }
