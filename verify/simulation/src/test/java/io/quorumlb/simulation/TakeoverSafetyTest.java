@@ -67,11 +67,9 @@ class TakeoverSafetyTest {
         }
     }
 
-    /** The cut that docs/limitations.md describes, in which two nodes have lost their router too. */
-    private static final List<Cut> KNOWN = List.of(new Cut(false, Event.OWNER_PAUSED, 0b001001, 0b101, 0));
-
     /** Cuts in which a node took a source address that it could not use, or blamed a member for a lost reply. */
     private static final List<Cut> FIXED = List.of(
+            new Cut(false, Event.OWNER_PAUSED, 0b001001, 0b101, 0),
             new Cut(false, Event.OWNER_PAUSED, 0b101000, 0b101, 0),
             new Cut(false, Event.NOTHING, 0b010100, 0b110, 0),
             new Cut(false, Event.SURVIVOR_PAUSED, 0b010110, 0b110, 0),
@@ -84,8 +82,8 @@ class TakeoverSafetyTest {
             new Cut(true, Event.SURVIVOR_CLONED, 0b101101, 0b001, 0),
             new Cut(true, Event.SURVIVOR_CLONED, 0b101110, 0b001, 0));
 
-    /** The clients' failures during the whole cut and at its end, and the number of takeovers. */
-    private record Outcome(List<String> failures, List<String> lasting, int takeovers) {}
+    /** The clients' failures during the whole cut, from its first takeover on, and at its end. */
+    private record Outcome(List<String> failures, List<String> afterTakeover, List<String> lasting) {}
 
     @Test
     @Tag("slow")
@@ -118,8 +116,8 @@ class TakeoverSafetyTest {
     @EnumSource
     @Tag("long")
     void everyCutIsSafe(Event event) {
-        assertSafe(cuts().filter(cut -> cut.event() == event && cut.isDistinct() && !KNOWN.contains(cut))
-                .toList());
+        assertSafe(
+                cuts().filter(cut -> cut.event() == event && cut.isDistinct()).toList());
     }
 
     @Test
@@ -134,14 +132,6 @@ class TakeoverSafetyTest {
         assertSafe(List.of(
                 new Cut(false, Event.NOTHING, 0b001001, 0b101, 0),
                 new Cut(false, Event.SURVIVOR_CLONED, 0b100010, 0b010, 0b001)));
-    }
-
-    @Test
-    @Tag("slow")
-    void knownFailuresStillOccur() {
-        assertEquals(
-                List.of(),
-                KNOWN.stream().filter(cut -> violation(cut).isEmpty()).toList());
     }
 
     /**
@@ -186,13 +176,13 @@ class TakeoverSafetyTest {
 
     private static Optional<String> findHarm(Cut cut) {
         Outcome with = run(cut, _ -> {});
-        if (with.takeovers() == 0 || with.failures().isEmpty()) {
+        if (with.afterTakeover().isEmpty()) {
             return Optional.empty();
         }
         Outcome without = run(cut, cluster -> cluster.commit(new Command.SetProvisionalTakeover(false)));
         if (without.failures().isEmpty()) {
             return Optional.of(
-                    "a harmless cut hurts clients: " + with.failures().getFirst());
+                    "a harmless cut hurts clients: " + with.afterTakeover().getFirst());
         }
         return without.lasting().isEmpty()
                 ? with.lasting().stream().findFirst().map(failure -> "clients do not recover: " + failure)
@@ -205,15 +195,24 @@ class TakeoverSafetyTest {
         setUp.accept(site.cluster);
         site.world.status.trustDown();
         List<RunningStep> steps = begin(site, cut);
-        List<String> failures = new ArrayList<>(site.failures(cut.event() == Event.SURVIVOR_CLONED ? 42 : 14));
-        List<String> lasting = site.failures(SETTLED_SECONDS);
-        failures.addAll(lasting);
+        var outcome = new Outcome(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        int settling = cut.event() == Event.SURVIVOR_CLONED ? 42 : 14;
+        for (int second = 0; second < settling + SETTLED_SECONDS; second++) {
+            List<String> failures = site.failures(1);
+            outcome.failures().addAll(failures);
+            if (site.takeovers() + site.successions() > 0) {
+                outcome.afterTakeover().addAll(failures);
+            }
+            if (second >= settling) {
+                outcome.lasting().addAll(failures);
+            }
+        }
         if (site.takeovers() + site.successions() > 0) {
             // The simulation's invariants require that two holders end within 3 s.
             steps.forEach(RunningStep::end);
             site.cluster.run(4);
         }
-        return new Outcome(failures, lasting, site.takeovers() + site.successions());
+        return outcome;
     }
 
     private static List<RunningStep> begin(TakeoverCluster site, Cut cut) {
