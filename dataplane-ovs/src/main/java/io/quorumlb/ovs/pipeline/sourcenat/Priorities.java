@@ -262,6 +262,9 @@ final class Priorities {
         /** The first ACK, SYN-ACK or reset after a probe. */
         static final Priority RESPONSE = Priority.of(REPLY_UPKEEP, 120);
 
+        /** Drops a relayed SYN-ACK that has met a closed entry. The client's ACK could reach the peer before the original. */
+        static final Priority LEFTOVER = Priority.of(REPLY_UPKEEP, 116);
+
         /** Withholds the reset that rejects the ACK of a young connection, which may belong to a peer's handshake. */
         static final Priority REJECTED_ACK = Priority.of(REPLY_UPKEEP, 115);
 

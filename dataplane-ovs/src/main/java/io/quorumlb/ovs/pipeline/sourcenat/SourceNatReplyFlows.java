@@ -2,6 +2,7 @@ package io.quorumlb.ovs.pipeline.sourcenat;
 
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.call;
 import static io.quorumlb.ovs.pipeline.layout.PipelineTable.goTo;
+import static io.quorumlb.ovs.pipeline.layout.Registers.PATH;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CARRIED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLIENT_FIN;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
@@ -151,7 +152,9 @@ public final class SourceNatReplyFlows {
                     Stage.NONE.of(toNode(TcpFlags.synAck(source.family()), segment.port(), source)),
                     SourceNatFlows.PEER_HANDSHAKE,
                     new ActionList(SourceNatFlows.showController())
-                            .then(relay.cloned())
+                            .then(
+                                    relay.cloned(),
+                                    PATH.on(SourceNatState.RELAYED).set())
                             .then(untranslate(intent).actions())
                             .apply());
             flows.add(
@@ -196,6 +199,10 @@ public final class SourceNatReplyFlows {
 
     /** A TCP client acknowledges what it receives, so only a UDP reply needs to mark its connection as carried. */
     private static void addUpkeep(SwitchIntent intent, IpFamily family, FlowList flows) {
+        flows.add(
+                ReplyUpkeepPriority.LEFTOVER,
+                PATH.on(SourceNatState.RELAYED).in(marked(TcpFlags.synAck(family), CLOSED, 0)),
+                SourceNatFlows.COOKIE);
         Match rejection = TcpFlags.rstWithoutAck(family);
         flows.add(
                 ReplyUpkeepPriority.REJECTED_ACK,

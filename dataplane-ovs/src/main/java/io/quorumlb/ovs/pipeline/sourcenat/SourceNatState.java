@@ -55,6 +55,9 @@ final class SourceNatState {
     /** In {@link Registers#PATH}: the SYN needs an {@linkplain PortReuse#ANCHORS anchor}. */
     static final long ANCHOR = 1 << 19;
 
+    /** In {@link Registers#PATH}: the SYN-ACK is for a peer's source address, and has been relayed. */
+    static final long RELAYED = 1 << 20;
+
     /** The number of low slot bits that select a source address. */
     static final int BUCKET_BITS = 6;
 

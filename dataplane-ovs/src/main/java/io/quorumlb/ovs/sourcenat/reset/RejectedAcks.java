@@ -37,9 +37,12 @@ public final class RejectedAcks {
         List<ClientSide> deletions = new ArrayList<>();
         List<PacketInResponse> probes = new ArrayList<>();
         for (ReportedPacket packet : byRequest.values()) {
-            // The userspace datapath cannot find a handshake, but a request describes it.
-            Optional<ClientSide> rejected = found.next()
-                    .or(() -> packet.isReply() ? Optional.empty() : Optional.of(packet.clientSide(packet.tuple(), 0)));
+            Optional<ClientSide> known = found.next();
+            // The userspace datapath finds no handshake, so a later ACK has completed a known one. Its member decides.
+            Optional<ClientSide> rejected = packet.isReply()
+                    ? known
+                    : Optional.of(packet.clientSide(packet.tuple(), 0))
+                            .filter(_ -> known.isEmpty() || known.get().state().isClosed());
             rejected.ifPresent(client -> {
                 if (!client.state().isCopied()) {
                     // The connection log takes its reason from the mark.
