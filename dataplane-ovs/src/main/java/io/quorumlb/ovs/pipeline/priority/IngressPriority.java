@@ -88,7 +88,7 @@ public final class IngressPriority {
     /** Other ICMP to a VIP. */
     public static final Priority VIP_ICMP = Priority.of(INGRESS, 920);
 
-    /** Source NAT: reports, relays and looks up a SYN-ACK to a source address that this node has taken over. */
+    /** Source NAT: reports, relays and looks up a SYN-ACK to another node's source address. */
     public static final Priority PEER_HANDSHAKE = Priority.of(INGRESS, 919);
 
     /** Fragments: returns a reassembled reply to the controller before it is relayed. */

@@ -145,23 +145,21 @@ public final class SourceNatReplyFlows {
         addLookUps(intent, segment.port(), source, IngressPriority.TO_PEER_SOURCE, flows);
         var relay = new ActionList(Stage.LOOKED_UP.set(), call(PipelineTable.INGRESS));
         add(ClientReplyPriority.PEER_SOURCE, Headers.to(Headers.ip(source.family()), source), relay, flows);
+        // The peer needs its SYN-ACK also if this switch has a leftover entry with the same ports.
+        flows.add(
+                IngressPriority.PEER_HANDSHAKE,
+                Stage.NONE.of(toNode(TcpFlags.synAck(source.family()), segment.port(), source)),
+                SourceNatFlows.PEER_HANDSHAKE,
+                new ActionList(SourceNatFlows.showController())
+                        .then(relay.cloned(), PATH.on(SourceNatState.RELAYED).set())
+                        .then(untranslate(intent).actions())
+                        .apply());
+        flows.add(
+                ClientReplyPriority.UNKNOWN_HANDSHAKE,
+                Headers.to(TcpFlags.synAck(source.family()), source),
+                SourceNatFlows.NO_CONNECTION,
+                SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
         if (segment.attracted().anyMatch(source::equals)) {
-            // The peer needs its SYN-ACK also if this switch has a leftover entry with the same ports.
-            flows.add(
-                    IngressPriority.PEER_HANDSHAKE,
-                    Stage.NONE.of(toNode(TcpFlags.synAck(source.family()), segment.port(), source)),
-                    SourceNatFlows.PEER_HANDSHAKE,
-                    new ActionList(SourceNatFlows.showController())
-                            .then(
-                                    relay.cloned(),
-                                    PATH.on(SourceNatState.RELAYED).set())
-                            .then(untranslate(intent).actions())
-                            .apply());
-            flows.add(
-                    ClientReplyPriority.UNKNOWN_HANDSHAKE,
-                    Headers.to(TcpFlags.synAck(source.family()), source),
-                    SourceNatFlows.NO_CONNECTION,
-                    SourceNatFlows.toController(ControllerLimit.RELEASES).apply());
             flows.add(
                     ClientReplyPriority.UNKNOWN,
                     Headers.to(TcpFlags.ack(source.family()), source),
