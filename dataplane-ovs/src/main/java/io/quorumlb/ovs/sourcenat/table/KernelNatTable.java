@@ -2,6 +2,7 @@ package io.quorumlb.ovs.sourcenat.table;
 
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.CLOSED;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.KNOWN;
+import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_HIGH_CLOSING;
 import static io.quorumlb.ovs.pipeline.sourcenat.ClientSideLayout.LABEL_HIGH_PROBED;
 
 import io.quorumlb.linux.LinuxException;
@@ -82,7 +83,7 @@ public final class KernelNatTable implements NatTable {
         boolean complete;
         try {
             complete = events.read(entry -> {
-                Optional<ClientSide> event = ClientSide.of(entry).filter(KernelNatTable::isReport);
+                Optional<ClientSide> event = ClientSide.of(entry).filter(side -> isReport(entry, side));
                 event.ifPresent(changed);
                 if (event.isPresent() && event.get().wasReset()) {
                     reset.add(new AllowReopening(clientSide, entry.original()));
@@ -96,11 +97,14 @@ public final class KernelNatTable implements NatTable {
     }
 
     /**
-     * Linux raises the event for a label that the controller has written at the entry's next packet, however late. Only
-     * such an event contains the label. A copy for it could replace the next connection from the same client port.
+     * Linux raises the event for a label that the controller has written at the entry's next packet, however late. A copy
+     * for it could replace the next connection from the same client port. An event contains the label only if that has
+     * changed, and the only report that changes it is the client's closing FIN.
      */
-    private static boolean isReport(ClientSide event) {
-        return event.state().awaitsStamp() || (event.labelHigh() == 0 && event.labelLow() == 0);
+    private static boolean isReport(ConntrackEntry event, ClientSide client) {
+        return client.state().awaitsStamp()
+                || (event.labelHigh() == 0 && event.labelLow() == 0)
+                || (event.labelHigh() & LABEL_HIGH_CLOSING) != 0;
     }
 
     @Override

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Carries source NAT connections that node 1 opened through the other nodes. */
 public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
@@ -450,8 +451,9 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
     }
 
     /** The SYN reopens the closed copy, and its SYN-ACK looks like one for a connection of node 1. */
-    @Test
-    void clientReusesItsPortAtTheNodeThatHasTakenOverTheSourceAddress() throws DatapathException {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void clientReusesItsPortAfterANodeHasTakenOverTheSourceAddress(int holder) throws DatapathException {
         serve(pool(1));
         Connection first = connect(net.client(), 80);
         awaitCopied(first);
@@ -463,13 +465,13 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         net.client().finish(first.greeting());
         awaitClosed(first.port());
         net.client().reset(first.greeting());
-        var gateways = new TreeSet<>(List.of(gateway(family, 1), gateway(family, 2)));
-        net.node(2)
+        var gateways = new TreeSet<>(List.of(gateway(family, 1), gateway(family, holder)));
+        net.node(holder)
                 .install(FlatFixture.withSegment(
-                        intent(2, listeners(POOL), List.of(pool(1))),
+                        intent(holder, listeners(POOL), List.of(pool(1))),
                         segment -> segment.withGateways(gateways)
                                 .withPeerSources(new TreeSet<>(List.of(gateway(family, 1))))));
-        steer(2, 2);
+        steer(2, holder);
         // The controller must see the SYN-ACK before the first ACK, as with a distant client.
         net.client()
                 .namespace()
@@ -606,14 +608,19 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
             steer(1, 1);
             Connection finished = connect(net.client(), 80);
             Connection reset = connect(net.client(), 80);
+            Connection hungUp = connect(net.client(), 80);
             Connection aborted = connect(net.client(), 80);
             awaitCopied(aborted);
             steer(node, node);
+
+            hungUp.server().hangUp(hungUp.greeting());
+            awaitEverywhere(hungUp.port(), NatCopy::memberFin);
+            net.client().finish(hungUp.greeting());
             net.client().finish(finished.greeting());
             net.client().reset(reset.greeting());
             aborted.server().abort(aborted.greeting());
             assertEquals(RESET, net.client().hear(aborted.greeting()));
-            for (Connection ended : List.of(finished, reset, aborted)) {
+            for (Connection ended : List.of(hungUp, finished, reset, aborted)) {
                 awaitClosed(ended.port());
             }
         }
