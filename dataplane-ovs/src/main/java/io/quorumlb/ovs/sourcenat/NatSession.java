@@ -5,6 +5,7 @@ import io.quorumlb.ovs.connection.OpenConnections;
 import io.quorumlb.ovs.hash.Tuple;
 import io.quorumlb.ovs.install.DatapathException;
 import io.quorumlb.ovs.openflow.IncomingFrame;
+import io.quorumlb.ovs.packet.TcpHeader;
 import io.quorumlb.ovs.pipeline.SourceNatRules;
 import io.quorumlb.ovs.pipeline.layout.Cookie;
 import io.quorumlb.ovs.pipeline.sourcenat.RetryFlows;
@@ -250,9 +251,9 @@ final class NatSession implements AutoCloseable {
             } else if (next.get().cookie() == SourceNatFlows.REJECTED_ACK) {
                 ReportedPacket.of(next.get()).ifPresent(rejections::add);
             } else if (next.get().cookie() == SourceNatFlows.RESET_AFTER_END) {
-                ReportedPacket.of(next.get()).ifPresent(unknown::onResetAfterEnd);
+                ReportedPacket.of(next.get()).ifPresent(unknown::onWithheldReset);
             } else if (SourceNatFlows.concernsDoubt(next.get().cookie())) {
-                ReportedPacket.of(next.get()).ifPresent(probes::onPacket);
+                ReportedPacket.of(next.get()).ifPresent(this::onDoubt);
             } else if (Cookie.isKind(next.get().cookie(), Cookie.Kind.REPORT)) {
                 table.onReport(next.get());
             } else if (Cookie.isKind(next.get().cookie(), Cookie.Kind.RELEASE)) {
@@ -277,6 +278,14 @@ final class NatSession implements AutoCloseable {
         unreadSince =
                 count == PACKETS_PER_STEP ? OptionalLong.of(unreadSince.orElse(context.now())) : OptionalLong.empty();
         return unreadSince.isPresent();
+    }
+
+    private void onDoubt(ReportedPacket packet) {
+        probes.onPacket(packet);
+        // The flows cannot tell the member's own reset from a probe's response, which has the sequence number 0.
+        if (packet.tcp().has(TcpHeader.RST) && packet.tcp().sequence() != 0) {
+            unknown.onWithheldReset(packet);
+        }
     }
 
     /** Stores a peer's copies, and returns the connections that it wants. A young one is copied now. */

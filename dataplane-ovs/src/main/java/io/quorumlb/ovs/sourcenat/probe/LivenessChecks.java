@@ -115,11 +115,6 @@ final class LivenessChecks {
     void onPacket(ReportedPacket packet) {
         Tuple request = packet.original();
         TcpHeader tcp = packet.tcp();
-        if (tcp.has(TcpHeader.RST) && tcp.sequence() != 0) {
-            // This is the member's own reset, which the flows cannot tell from a response.
-            Hop toClient = context.scope().toClient(packet.clientSide(request, 0));
-            output.add(toClient.reset(request.reversed(), tcp.sequence()));
-        }
         Check running = checks.get(request);
         if (running != null) {
             running.socket.onResponse(tcp, context.now());

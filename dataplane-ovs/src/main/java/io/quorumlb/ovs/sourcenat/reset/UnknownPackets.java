@@ -107,8 +107,10 @@ public final class UnknownPackets {
         }
     }
 
-    public void onResetAfterEnd(ReportedPacket reset) {
-        if (!hold(reset.original(), reset, true)) {
+    /** Passes a member's reset on to the client, but at once only if its connection is open. */
+    public void onWithheldReset(ReportedPacket reset) {
+        Tuple request = reset.original();
+        if (!reset.clientSide(request, 0).state().isClosed() || !hold(request, reset, true)) {
             resets.passOn(reset);
         }
     }

@@ -403,6 +403,38 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         assertEquals(FlatHost.OK, next.echo(20_000));
     }
 
+    /** The member's reset of the next connection's packet arrives in place of a probe's response. */
+    @Test
+    void youngConnectionSurvivesAProbeOfTheClosedOneFromItsClientPort() throws DatapathException {
+        serve(pool(1));
+        steer(3, 1);
+        Connection first = connect(net.client(), 80);
+        awaitCopied(first);
+        net.client().finish(first.greeting());
+        net.client().reset(first.greeting());
+        awaitClosed(first.port());
+        net.node(1).stopController();
+        net.node(1).ovs().appctl("dpctl/flush-conntrack");
+        steer(1, 1);
+        Connection next = connect(net.client(), 80, first.port());
+        Namespace member = first.server().namespace();
+        member.run(
+                "nft",
+                "table ip far { chain input { type filter hook input priority 0; tcp sequence 0 counter drop; }; }");
+        try {
+            steer(3, 1);
+            assertEquals(FlatHost.OK, next.echo(100));
+            // Meanwhile the member repeats its response, and resets each ACK of the client.
+            Conditions.await(() -> member.run("nft", "list table ip far").matches("(?s).*packets [2-9] .*"));
+
+            var _ = net.node(1).datapath();
+            awaitCopied(next);
+            assertEquals(FlatHost.OK, next.echo(100));
+        } finally {
+            member.run("nft", "delete table ip far");
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void clientThatHasMissedTheResetOfItsMemberGetsTheNext(IpFamily tested) throws DatapathException {
@@ -778,15 +810,19 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
         }
     }
 
+    private void serveWithOneSourcePortThatNode2AlsoAttracts(int member) throws DatapathException {
+        serve(pool(member));
+        installWithOneSourcePort(intent(1, listeners(POOL), List.of(pool(member))));
+        var sources = new TreeSet<>(List.of(gateway(family, 1), gateway(family, 2)));
+        net.node(2)
+                .install(FlatFixture.withSegment(
+                        intent(2, listeners(POOL), List.of(pool(member))), segment -> segment.withGateways(sources)));
+    }
+
     /** After a needless failover, the VIP can be back before the source address. */
     @Test
     void nodeSeesItsSynAckAlthoughAPeerHasAClosedCopyOfTheSamePorts() throws DatapathException {
-        serve(pool(2));
-        installWithOneSourcePort(intent(1, listeners(POOL), List.of(pool(2))));
-        var sources = new TreeSet<>(List.of(FlatFixture.gateway(family, 1), FlatFixture.gateway(family, 2)));
-        net.node(2)
-                .install(FlatFixture.withSegment(
-                        intent(2, listeners(POOL), List.of(pool(2))), segment -> segment.withGateways(sources)));
+        serveWithOneSourcePortThatNode2AlsoAttracts(2);
         Connection first = connect(net.client(), 80);
         awaitCopied(first);
         net.client().reset(first.greeting());
@@ -801,12 +837,7 @@ public class SourceNatFailoverPacketsTest extends ThreeNodeFixture {
 
     @Test
     void closedCopyDoesNotCaptureTheNextConnectionOfItsSourcePort() throws DatapathException {
-        serve(pool(1));
-        installWithOneSourcePort(intent(1, listeners(POOL), List.of(pool(1))));
-        var sources = new TreeSet<>(List.of(FlatFixture.gateway(family, 1), FlatFixture.gateway(family, 2)));
-        net.node(2)
-                .install(FlatFixture.withSegment(
-                        intent(2, listeners(POOL), List.of(pool(1))), segment -> segment.withGateways(sources)));
+        serveWithOneSourcePortThatNode2AlsoAttracts(1);
         Connection first = connect(net.farClient(), 80);
         awaitCopied(first);
         net.farClient().finish(first.greeting());
