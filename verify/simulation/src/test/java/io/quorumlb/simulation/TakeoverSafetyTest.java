@@ -67,7 +67,7 @@ class TakeoverSafetyTest {
         }
     }
 
-    /** Cuts in which a node took a source address that it could not use, or blamed a member for a lost reply. */
+    /** Cuts in which a node took or advertised a source address that it could not use, or blamed a member for a lost reply. */
     private static final List<Cut> FIXED = List.of(
             new Cut(false, Event.OWNER_PAUSED, 0b001001, 0b101, 0),
             new Cut(false, Event.OWNER_PAUSED, 0b101000, 0b101, 0),
@@ -75,6 +75,8 @@ class TakeoverSafetyTest {
             new Cut(false, Event.SURVIVOR_PAUSED, 0b010110, 0b110, 0),
             new Cut(false, Event.NOTHING, 0b010111, 0b110, 0b001),
             new Cut(true, Event.NOTHING, 0b000001, 0b010, 0),
+            new Cut(true, Event.NOTHING, 0b010111, 0b001, 0),
+            new Cut(false, Event.NOTHING, 0b010111, 0b001, 0b100),
             new Cut(false, Event.SURVIVOR_PAUSED, 0b011001, 0b101, 0),
             new Cut(false, Event.SURVIVOR_CLONED, 0b000110, 0b110, 0),
             new Cut(false, Event.SURVIVOR_CLONED, 0b100010, 0b011, 0),

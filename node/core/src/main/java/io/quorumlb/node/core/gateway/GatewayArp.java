@@ -71,7 +71,8 @@ public final class GatewayArp {
                     step.gateways().stability(),
                     step.gateways().vips().conflictEndedAt(),
                     takeoverEndedAt(step),
-                    confirmed);
+                    confirmed,
+                    step.log().isLeaderless());
             if (!inputs.isSameAs(step.gateways().advertisedInputs())
                     || step.gateways()
                             .nextAdvertisement()
@@ -175,6 +176,8 @@ public final class GatewayArp {
 
     private void advertiseGateways(SwitchIntent verified) {
         ClusterState cluster = step.log().cluster();
+        // Without a leader, this node may be cut off, and would take the members' replies from its successor.
+        boolean confirmed = !step.log().isLeaderless() || followsTakeover(step);
         for (GatewayId gateway : cluster.gateways()) {
             Optional<SegmentPort> port = cluster.model()
                     .segments()
@@ -198,7 +201,7 @@ public final class GatewayArp {
             Port own = port.get().port();
             cluster.addressesOf(gateway).stream()
                     .filter(port.get().neighbourAddresses()::contains)
-                    .forEach(address -> schedule.add(address, own, sequence(address, 0, own, restarts), true));
+                    .forEach(address -> schedule.add(address, own, sequence(address, 0, own, restarts), confirmed));
         }
     }
 
