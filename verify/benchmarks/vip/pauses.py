@@ -44,7 +44,7 @@ def pause(node: str, seconds: float) -> None:
 @contextlib.contextmanager
 def owners_of(vip: str, first: str) -> Iterator[list[str]]:
     """Follows the nodes to which the router sends the VIP's packets. Polling with lbctl would starve the lab."""
-    nodes = {node["registration"]["gatewayMac"]: node["id"] for node in query("node", "list")["nodes"]}
+    nodes = {link["mac"]: node["node"] for node in query("cluster", "status")["nodes"] for link in node["report"]["segmentLinks"]}
     owners = [first]
 
     def follow(lines: Iterable[str]) -> None:
