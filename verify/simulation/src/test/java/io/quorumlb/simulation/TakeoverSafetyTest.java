@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlb.consensus.machine.command.Command;
 import io.quorumlb.simulation.SimPingFilter.Policy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -34,6 +35,7 @@ class TakeoverSafetyTest {
     private static final int THIRD_LINKS = 0b111010;
     private static final int SAMPLE = 150;
     private static final int FILTERED_SAMPLE = 30;
+    private static final int PHASES = 7;
 
     /** The clients' results count again from this time before the repair on, when every failover has ended. */
     private static final int SETTLED_SECONDS = 4;
@@ -181,14 +183,24 @@ class TakeoverSafetyTest {
         if (with.afterTakeover().isEmpty()) {
             return Optional.empty();
         }
-        Outcome without = run(cut, cluster -> cluster.commit(new Command.SetProvisionalTakeover(false)));
-        if (without.failures().isEmpty()) {
+        if (withoutTakeover(cut).allMatch(without -> without.failures().isEmpty())) {
             return Optional.of(
                     "a harmless cut hurts clients: " + with.afterTakeover().getFirst());
         }
-        return without.lasting().isEmpty()
-                ? with.lasting().stream().findFirst().map(failure -> "clients do not recover: " + failure)
-                : Optional.empty();
+        return with.lasting().stream()
+                .findFirst()
+                .filter(_ -> withoutTakeover(cut)
+                        .allMatch(without -> without.lasting().isEmpty()))
+                .map(failure -> "clients do not recover: " + failure);
+    }
+
+    /** Who wins an election can decide whether a cluster recovers, so one run without takeover proves nothing. */
+    private static Stream<Outcome> withoutTakeover(Cut cut) {
+        return IntStream.range(0, PHASES)
+                .mapToObj(phase -> run(cut, cluster -> {
+                    cluster.commit(new Command.SetProvisionalTakeover(false));
+                    cluster.world.run(Duration.ofMillis(1000L * phase / PHASES));
+                }));
     }
 
     private static Outcome run(Cut cut, Consumer<ScriptedCluster> setUp) {
