@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlb.consensus.field.PoolFields;
 import io.quorumlb.consensus.log.Leadership;
 import io.quorumlb.consensus.machine.TestObjects;
 import io.quorumlb.consensus.machine.command.Command;
@@ -20,8 +21,11 @@ import io.quorumlb.consensus.model.GatewayId;
 import io.quorumlb.consensus.model.NodeId;
 import io.quorumlb.maglev.HashAlgoVersion;
 import io.quorumlb.maglev.MemberKey;
+import io.quorumlb.net.Forwarding;
 import io.quorumlb.net.IpAddress;
 import io.quorumlb.net.IpFamily;
+import io.quorumlb.net.MacAddress;
+import io.quorumlb.net.ProbeNetwork;
 import io.quorumlb.net.Protocol;
 import io.quorumlb.node.core.departure.AnnouncedRestart;
 import io.quorumlb.node.core.forwarding.state.RouteExports;
@@ -32,6 +36,7 @@ import io.quorumlb.node.core.report.state.Fitness;
 import io.quorumlb.node.core.report.state.NodeFault.Kind;
 import io.quorumlb.node.core.state.NodeEffect;
 import io.quorumlb.node.core.state.NodeEvent;
+import io.quorumlb.ovs.flow.SwitchPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -238,6 +243,22 @@ class NodeRankingTest {
         assertEquals(N3, cluster.owner(OF_N3).node());
         assertEquals(List.of(N1, N1), gatewayOwners(N3));
         assertNothingMoves();
+    }
+
+    /** As when a flood delays the probes that pass its switch. */
+    @Test
+    void nodeThatMissesTheMembersOfADirectPoolKeepsItsGateways() {
+        sim.nodes()
+                .forEach(node -> node.ovs.ports.put(
+                        ProbeNetwork.INTERFACE, new SwitchPort(99, ProbeNetwork.INTERFACE, new MacAddress(99))));
+        sim.log.operator(new Command.UpdatePool("app", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
+        sim.run(LIMIT);
+
+        sim.node(N2).answering.remove(OwnedVipCluster.MEMBER);
+        cluster.awaitMovedFrom(OF_N2, N2, LIMIT);
+        sim.run(LIMIT);
+
+        assertEquals(List.of(N2, N2), gatewayOwners(N2));
     }
 
     @Test

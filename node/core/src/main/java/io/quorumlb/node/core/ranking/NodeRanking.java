@@ -72,8 +72,27 @@ public final class NodeRanking {
 
     /** Returns this ranking by the faults that move gateways. It confirms a little later that a node is stale or isolated. */
     public NodeRanking forGateways() {
-        return new NodeRanking(
-                step, GATEWAY_DELAY, relevant.and(fault -> fault.kind().movesGateways()), holdsDown);
+        return new NodeRanking(step, GATEWAY_DELAY, relevant.and(fault -> movesGateways(fault.kind())), holdsDown);
+    }
+
+    /**
+     * Returns true if replies may be lost at the node's gateway and source addresses. All pools share these, so they need a
+     * node that reaches every member that replies to them. That node relays the replies to new connections to their
+     * preferred owner.
+     */
+    private boolean movesGateways(Kind fault) {
+        return switch (fault.scope()) {
+            case NODE, SEGMENT, ROUTER, LEASE, LINK -> true;
+            case POOL ->
+                step.log()
+                        .cluster()
+                        .model()
+                        .pools()
+                        .find(fault.id())
+                        .filter(pool -> pool.forwarding().returnsDirectly())
+                        .isEmpty();
+            case PATH -> false;
+        };
     }
 
     /** Returns this ranking for an operator's decision, which overrides the hold-downs. */

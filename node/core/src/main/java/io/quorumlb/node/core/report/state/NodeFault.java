@@ -91,17 +91,6 @@ public record NodeFault(Kind kind, boolean confirmed, String reason, Share share
             };
         }
 
-        /**
-         * Returns true if replies may be lost at the node's gateway and source addresses. All pools share these, so they
-         * need a node that reaches every member. That node relays the replies to new connections to their preferred owner.
-         */
-        public boolean movesGateways() {
-            return switch (scope) {
-                case NODE, SEGMENT, ROUTER, LEASE, POOL, LINK -> true;
-                case PATH -> false;
-            };
-        }
-
         @Override
         public int compareTo(Kind other) {
             return WORST_FIRST.compare(this, other);
