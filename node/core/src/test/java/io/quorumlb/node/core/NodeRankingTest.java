@@ -251,13 +251,16 @@ class NodeRankingTest {
         sim.nodes()
                 .forEach(node -> node.ovs.ports.put(
                         ProbeNetwork.INTERFACE, new SwitchPort(99, ProbeNetwork.INTERFACE, new MacAddress(99))));
-        sim.log.operator(new Command.UpdatePool("app", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
+        sim.log.operator(new Command.DeleteListener("web-http"));
+        sim.log.operator(new Command.UpdatePool("web", PoolFields.FORWARDING.to(Forwarding.DIRECT)));
+        sim.log.operator(new Command.CreateListener(
+                "web", TestObjects.listener(0, "direct", ClusterFixture.VIP, Protocol.TCP, 8080, 0)));
         sim.run(LIMIT);
 
-        sim.node(N2).answering.remove(OwnedVipCluster.MEMBER);
-        cluster.awaitMovedFrom(OF_N2, N2, LIMIT);
+        sim.node(N2).answering.remove(ClusterFixture.BE1);
         sim.run(LIMIT);
 
+        assertFalse(sim.node(N2).report().announces(ClusterFixture.VIP));
         assertEquals(List.of(N2, N2), gatewayOwners(N2));
     }
 
