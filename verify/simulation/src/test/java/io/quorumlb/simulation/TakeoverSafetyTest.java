@@ -194,7 +194,7 @@ class TakeoverSafetyTest {
                 .map(failure -> "clients do not recover: " + failure);
     }
 
-    /** Who wins an election can decide whether a cluster recovers, so one run without takeover proves nothing. */
+    /** Runs a cut without takeover at several timer offsets, because recovery can depend on the elected leader. */
     private static Stream<Outcome> withoutTakeover(Cut cut) {
         return IntStream.range(0, PHASES)
                 .mapToObj(phase -> run(cut, cluster -> {
